@@ -169,9 +169,10 @@ class LargeRequestsTest {
                 "bytes of memory");
         var member = "m".repeat(RequestGenerator.LIMITS.valueBytesMax());
         expect(nodes, List.of(List.of("ZADD", "sorted", "1", member)), "bytes of memory");
-        expect(nodes, List.of(List.of("RPUSH", "list", member)), "bytes of memory");
 
         assertEquals(":1400", DiscardingClient.ask(nodes.getFirst().resp(), "DBSIZE"));
+        // A list stores its element only once.
+        expect(nodes, List.of(List.of("RPUSH", "list", member)), ":1");
     }
 
     @Test
