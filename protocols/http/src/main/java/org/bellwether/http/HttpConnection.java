@@ -118,10 +118,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         draining = true;
-        waiting.clear();
         quota.close();
         writes.close();
         longValues.close();
+        body.clear();
+        waiting.forEach(this::releaseLongValue);
+        waiting.clear();
+        for (var request : started)
+            if (request.reply != null) releaseLongValue(request);
         responses.close();
         // Closes the backups that wait behind the one that is being sent.
         for (var request : started)
@@ -353,6 +357,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         } catch (RuntimeException bug) {
             // The outcome is unknown. The client learns that from a connection that closes without
             // a reply.
+            releaseLongValue(request);
             exceptionCaught(context(), bug);
         }
     }
@@ -360,7 +365,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     /// Checks the password of a request, and performs the request then.
     private void logIn(HttpCall request) {
         login.check(request.head, refusal -> {
-            if (!channel().isActive()) return;
+            if (!channel().isActive()) {
+                releaseLongValue(request);
+                return;
+            }
             if (refusal == null) {
                 run(request);
             } else {
@@ -386,6 +394,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             server.port().refusedWrites().add(reply.excess.toString());
         if (reply.status.equals(HttpResponseStatus.INSUFFICIENT_STORAGE))
             server.port().refusedWrites().addWithoutSpace();
+        if (request.dropped || !channel().isActive()) releaseLongValue(request);
         if (request.dropped) return;
         if (request.endsAtClose(request.reply)) closeAfter(request);
         var ctx = context();
@@ -412,6 +421,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private void drop(HttpCall request) {
         request.dropped = true;
+        releaseLongValue(request);
         requestBytes -= request.bytes;
         quota.replyWritten(request.replyBytes);
         if (request.reply != null && request.reply.stream != null) request.reply.stream.close();
@@ -431,6 +441,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         return new ReplyMemory(server.port().memory(), () -> request.reservationIn(longValues));
     }
 
+    private void releaseLongValue(HttpCall request) {
+        if (request.reservation != null) longValues.releaseAfterReply(request.reservation);
+    }
+
     private void sendReady(ChannelHandlerContext ctx) {
         while (!started.isEmpty() && !responses.isStreaming() && ctx.channel().isWritable()) {
             var first = started.getFirst();
@@ -438,7 +452,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             started.removeFirst();
             requestBytes -= first.bytes;
             quota.replyWritten(first.replyBytes);
-            if (first.reservation != null) longValues.releaseAfterReply(first.reservation);
+            releaseLongValue(first);
             responses.write(ctx, first, first.reply, draining && !isBusy());
         }
         longValues.onRepliesWritten();

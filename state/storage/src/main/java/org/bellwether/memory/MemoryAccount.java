@@ -74,12 +74,16 @@ public final class MemoryAccount {
         return budget.sharedBytes() - measuredBytes - claimedBytes.get();
     }
 
-    /// Whether committed writes have taken so much that the heap is in danger. The reservation of a second
-    /// try is only a promise, and does not count.
+    /// Whether committed writes have taken so much that the heap is in danger.
     public boolean isExhausted() {
+        return isExhaustedBy(0);
+    }
+
+    /// The reservation of a second try is only a promise, and does not count.
+    boolean isExhaustedBy(long moreBytes) {
         var first = repeating.peekFirst();
-        return freeBytes() + (first == null ? 0 : first.bytes()) < -2
-                * MemoryBudget.SMALL_WORK_BYTES;
+        long free = freeBytes() + (first == null ? 0 : first.bytes());
+        return moreBytes - free > 2 * MemoryBudget.SMALL_WORK_BYTES;
     }
 
     /// Whether requests hold enough to cause long garbage collections.

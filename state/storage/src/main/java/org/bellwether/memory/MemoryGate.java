@@ -16,7 +16,8 @@ public final class MemoryGate {
 
     /// Whether the request may be received now. Otherwise the caller asks again at the next tick.
     ///
-    /// @param isAlone whether no earlier request of the queue holds memory. Then the wait has a limit
+    /// @param isAlone whether no earlier request of the queue holds memory. Then it may
+    ///                exceed the budget after a while, unless that endangers the heap
     public boolean admits(long bytes, boolean isAlone, long nowNanos) {
         account.measure();
         // Further requests leave room for the first one to be executed and applied.
@@ -29,7 +30,9 @@ public final class MemoryGate {
         boolean isOverdue = isAlone && nowNanos - closedNanos >= (account.claimedBytes.get() == 0
                 ? MemoryAccount.PATIENCE_NANOS
                 : BUSY_PATIENCE_NANOS);
-        isClosed = !fits && !isOverdue;
+        // If no other request holds much, waiting frees nothing.
+        boolean mayOverdraw = !account.isExhaustedBy(bytes) || !account.holdsLargeRequests();
+        isClosed = !fits && !(isOverdue && mayOverdraw);
         return !isClosed;
     }
 }

@@ -94,6 +94,17 @@ class MemoryAccountTest {
     }
 
     @Test
+    void aGateStaysClosedWhileOtherRequestsLeaveNoSafeRoom() {
+        clientBytes = 190 * MIB;
+        assertFalse(gate.admits(32 * MIB, true, 0));
+        assertFalse(gate.admits(32 * MIB, true, 10 * MemoryAccount.PATIENCE_NANOS));
+
+        clientBytes = 0;
+        account.count(MemoryUse.DATA, () -> 190 * MIB);
+        assertTrue(gate.admits(32 * MIB, true, 10 * MemoryAccount.PATIENCE_NANOS));
+    }
+
+    @Test
     void cancelledWorkLeavesNothingBehind() {
         var claim = new MemoryClaim(account);
         claim.close();

@@ -1,5 +1,7 @@
 package org.bellwether.frontend.connections;
 
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.bellwether.api.Limits;
 import org.jspecify.annotations.Nullable;
 
@@ -165,6 +167,12 @@ public final class ClientMemory {
             largest.evict(largest.recount());
         }
         shared.evictIfOverLimit();
+    }
+
+    /// Returns the connections that are not [evicted last][Client#isEvictedLast].
+    Stream<? extends Client> evictedFirst() {
+        return StreamSupport.stream(clients.spliterator(), false)
+                .filter(client -> !client.isEvictedLast());
     }
 
     @Nullable

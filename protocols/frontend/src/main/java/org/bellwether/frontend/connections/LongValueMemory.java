@@ -29,9 +29,16 @@ final class LongValueMemory {
         gate = ofNode;
     }
 
-    /// Returns the granted memory that its connections do not use yet.
+    /// Returns the granted memory that no connection counts: it is not used yet, or its connection
+    /// has closed.
     long promisedBytes() {
         return granted.isEmpty() ? 0 : granted.stream().mapToLong(Reservation::unusedBytes).sum();
+    }
+
+    /// Returns the memory of a client's requests that stays in use if its connection closes.
+    long bytesInStore(ClientMemory.Client client) {
+        return granted.stream().filter(each -> each.isInStore && each.belongsTo(client))
+                .mapToLong(each -> each.bytes).sum();
     }
 
     /// @return whether the reservation is granted at once

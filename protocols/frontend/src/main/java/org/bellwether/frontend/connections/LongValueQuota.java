@@ -32,7 +32,10 @@ public final class LongValueQuota {
     public void releaseAfterReply(Reservation reservation) {
         reservation.isInStore = false;
         reservation.grantedNanos = System.nanoTime();
-        if (!closed) answered.add(reservation);
+        if (closed)
+            reservation.release();
+        else
+            answered.add(reservation);
     }
 
     /// Called after the replies to all answered requests were written to the channel.
@@ -45,10 +48,12 @@ public final class LongValueQuota {
                 () -> sent.forEach(Reservation::release));
     }
 
-    /// Releases all reservations. Requests that wait continue, so that they are answered.
+    /// Releases the reservations, except those of requests that the store still holds: these end with
+    /// [#releaseAfterReply]. Requests that wait continue, so that they are answered.
     public void close() {
         closed = true;
         for (var each : List.copyOf(open)) {
+            if (each.isInStore && memory.longValues().isGranted(each)) continue;
             each.release();
             each.resume();
         }
@@ -125,6 +130,10 @@ public final class LongValueQuota {
             return Math.max(0, bytes - connection.recount());
         }
 
+        boolean belongsTo(ClientMemory.Client client) {
+            return connection.equals(client);
+        }
+
         long totalBytesMax() {
             return memory.longValueBytesMax();
         }
@@ -136,7 +145,10 @@ public final class LongValueQuota {
         }
 
         void evict() {
-            connection.evict(bytes);
+            if (closed)
+                release();
+            else
+                connection.evict(bytes);
         }
     }
 }

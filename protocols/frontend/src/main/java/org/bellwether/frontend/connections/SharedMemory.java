@@ -1,6 +1,7 @@
 package org.bellwether.frontend.connections;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.bellwether.frontend.connections.ClientMemory.Client;
 import org.bellwether.memory.MemoryAccount;
@@ -43,9 +44,14 @@ public final class SharedMemory {
         exhaustedTicks = account.isExhausted() ? exhaustedTicks + 1 : 0;
         if (exhaustedTicks < EXHAUSTED_TICKS_MAX) return;
         exhaustedTicks = 0;
-        var largest = largest(false);
-        if (largest != null && largest.recount() >= EVICTED_BYTES_MIN)
-            largest.evict(largest.recount());
+        ports.stream().flatMap(ClientMemory::evictedFirst)
+                .filter(client -> freedByClosing(client) >= EVICTED_BYTES_MIN)
+                .max(Comparator.comparingLong(this::freedByClosing))
+                .ifPresent(largest -> largest.evict(largest.recount()));
+    }
+
+    private long freedByClosing(Client client) {
+        return client.recount() - longValues.bytesInStore(client);
     }
 
     void join(ClientMemory port) {

@@ -56,6 +56,21 @@ class LongValueQuotaTest {
     }
 
     @Test
+    void aRequestInTheStoreKeepsItsMemoryAfterItsClientHasGone() {
+        var gone = new Connection();
+        var write = gone.quota.newReservation();
+        assertTrue(write.reserve(600, () -> {}));
+        write.shrinkTo(600);
+        assertFalse(new Connection().reserve("next", 600));
+
+        gone.quota.close();
+        assertEquals(List.of(), granted);
+        assertEquals(600, memory.longValues().promisedBytes());
+        gone.quota.releaseAfterReply(write);
+        assertEquals(List.of("next"), granted);
+    }
+
+    @Test
     void aClientThatKeepsOthersWaitingIsDisconnected() {
         assertTrue(new Connection().reserve("above the limit", 5_000));
         assertFalse(new Connection().reserve("waiting", 100));

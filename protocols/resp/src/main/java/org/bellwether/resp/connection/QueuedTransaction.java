@@ -89,6 +89,12 @@ public final class QueuedTransaction {
         failed = open;
     }
 
+    /// Frees the commands of a transaction whose connection has closed before `EXEC`.
+    void dropQueued() {
+        markFailed();
+        queued = new ArrayList<>();
+    }
+
     /// Queues a request instead of running it.
     void queue(RespRequest request, ReplyWriter out) {
         try {

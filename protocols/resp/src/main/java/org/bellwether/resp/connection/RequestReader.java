@@ -132,11 +132,13 @@ final class RequestReader {
         if (isAnswered) unparsed.removeFirst().bytes().release();
     }
 
-    /// Drops the bytes that wait, because the connection has closed.
+    /// Drops the bytes that wait, because the connection has closed. Its running requests keep it in
+    /// memory for longer.
     void close() {
         unparsed.forEach(each -> each.bytes().release());
         isBatched = false;
         unparsed.clear();
+        parser.close();
     }
 
     /// @return whether nothing is left to parse

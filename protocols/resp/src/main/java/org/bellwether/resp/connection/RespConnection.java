@@ -128,6 +128,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         pops.onClosed();
         sender().release();
         reader.close();
+        session().multi().dropQueued();
         quota.close();
         writes.close();
         longValues.close();

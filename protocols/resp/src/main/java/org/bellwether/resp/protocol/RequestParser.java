@@ -108,6 +108,12 @@ public final class RequestParser {
         return parsed == null ? last : parsed;
     }
 
+    /// Drops the request that has arrived in part, and discards all later bytes.
+    public void close() {
+        argument = EMPTY;
+        if (!hasStopped()) fail("the connection has closed");
+    }
+
     private boolean hasStopped() {
         return last != ParseResult.Incomplete.INSTANCE;
     }
