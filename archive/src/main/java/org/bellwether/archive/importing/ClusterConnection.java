@@ -3,7 +3,6 @@ package org.bellwether.archive.importing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,7 +11,6 @@ import java.util.function.Consumer;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.ServerError;
-import org.bellwether.machine.number.Integers;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to any node of the cluster, which goes on with another node when that one fails. Used by
@@ -111,21 +109,58 @@ final class ClusterConnection implements AutoCloseable {
     /// @throws ImportException if another process has changed the note
     @Nullable
     String apply(String expected, String next, List<ImportedCommand> commands) {
-        var words = new ArrayList<Object>(List.of("IMPORT", "APPLY", expected, next));
-        for (var command : commands) {
-            words.add(Integers.format(command.database()));
-            words.add(Integers.format(command.words().size()));
-            words.addAll(command.words());
-        }
+        return apply(new NotedWrite(expected, next, commands), List.of());
+    }
+
+    /// Like [#apply(String, String, List)], for a write that may have been [sent][#send] before.
+    ///
+    /// @param later the writes that were sent behind it
+    @Nullable
+    String apply(NotedWrite write, List<NotedWrite> later) {
         try {
-            ask(it -> it.call(words.toArray()));
+            ask(it -> {
+                it.send(write.words());
+                return it.read();
+            });
             return null;
         } catch (UncheckedIOException refused) {
             // An earlier attempt may have been applied.
             var note = note();
-            if (note.equals(next)) return null;
-            requireNote(expected, note);
+            if (note.equals(write.next())
+                    || later.stream().anyMatch(each -> note.equals(each.next())))
+                return null;
+            requireNote(write.expected(), note);
             return reasonIn(refused);
+        }
+    }
+
+    /// Sends a write without waiting for its reply. Nothing else may use this connection until all
+    /// replies are [received][#receive], or one of these two methods has failed.
+    ///
+    /// @return false if the outcomes of all unanswered writes are unknown
+    boolean send(NotedWrite write) {
+        return tryOnce(it -> {
+            it.send(write.words());
+            return null;
+        });
+    }
+
+    /// Waits for the reply to the oldest write that was [sent][#send].
+    ///
+    /// @return true if it was applied; false if the outcomes of all unanswered writes are unknown
+    boolean receive() {
+        return tryOnce(RespSocket::read);
+    }
+
+    private boolean tryOnce(Exchange<@Nullable Object> exchange) {
+        try {
+            if (socket == null) socket = open();
+            exchange.with(socket);
+            return true;
+        } catch (IOException failed) {
+            close();
+            if (!(failed instanceof ServerError)) node = (node + 1) % nodes.size();
+            return false;
         }
     }
 

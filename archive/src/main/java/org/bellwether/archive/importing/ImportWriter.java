@@ -10,12 +10,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the commands of an import to the cluster in their order, one batch at a time. Each batch is
-/// one write together with the [ImportState], so no command is lost or applied twice.
+/// Writes the commands of an import to the cluster in their order. Each batch is one write together
+/// with the [ImportState], so no command is lost or applied twice.
+///
+/// Several batches are on their way at once. Each expects the note that the one before it leaves, so
+/// none can be applied behind a batch that has failed.
 final class ImportWriter {
     /// The leader executes so much within one turn of its loop.
-    private static final int BATCH_WORDS_MAX = 4_096;
+    private static final int BATCH_WORDS_MAX = 2_048;
     private static final long BATCH_BYTES_MAX = 512 * 1024;
+    private static final int SENT_BATCHES_MAX = 8;
+    private static final long SENT_BYTES_MAX = 2 << 20;
     private static final long QUEUED_BYTES_MAX = 8 << 20;
     private static final int UNIT_BYTES = 100;
     private static final long IDLE_MILLIS = 1_000;
@@ -24,7 +29,8 @@ final class ImportWriter {
     private final ImportTasks tasks;
     /// What the cluster has committed.
     private volatile ImportState state = ImportState.parse("");
-    /// These three belong to the thread that sends.
+    /// These four belong to the thread that sends.
+    private final Deque<Batch> sent = new ArrayDeque<>();
     private String claim = "";
     private long attempts;
     private boolean hasEnded;
@@ -60,6 +66,9 @@ final class ImportWriter {
             return words;
         }
     }
+
+    /// @param next the state that the cluster has after it
+    private record Batch(List<Unit> units, long bytes, ImportState next, NotedWrite write) {}
 
     ImportWriter(ClusterConnection cluster, ImportTasks tasks) {
         this.cluster = cluster;
@@ -145,18 +154,41 @@ final class ImportWriter {
     // The thread that sends.
 
     private void writeNext() {
-        var batch = take();
+        boolean hasRoom = sent.size() < SENT_BATCHES_MAX
+                && sent.stream().mapToLong(Batch::bytes).sum() < SENT_BYTES_MAX;
+        List<Unit> units = hasRoom ? take() : List.of();
         tasks.check();
-        if (batch.isEmpty()) {
+        if (!units.isEmpty()) {
+            sent.addLast(batchOf(units, sent.isEmpty() ? state : sent.getLast().next));
+            if (!cluster.send(sent.getLast().write)) repeatSent();
+        } else if (sent.isEmpty()) {
             ClusterConnection.requireNote(state.toNote(), cluster.note());
-            return;
+        } else if (cluster.receive()) {
+            onCommitted(sent.getFirst());
+            written.addAndGet(sent.removeFirst().units.size());
+        } else {
+            repeatSent();
         }
-        write(batch);
-        written.addAndGet(batch.size());
+    }
+
+    /// Repeats the unanswered batches one at a time. Behind a refused one, their notes are of no use.
+    private void repeatSent() {
+        boolean wasRefused = false;
+        while (!sent.isEmpty()) {
+            var batch = sent.removeFirst();
+            if (wasRefused) {
+                write(batch.units);
+            } else {
+                var refusal = cluster.apply(batch.write, sent.stream().map(Batch::write).toList());
+                wasRefused = refusal != null;
+                settle(batch, refusal);
+            }
+            written.addAndGet(batch.units.size());
+        }
     }
 
     private synchronized List<Unit> take() {
-        if (queue.isEmpty()) waitFor(IDLE_MILLIS);
+        if (queue.isEmpty() && sent.isEmpty()) waitFor(IDLE_MILLIS);
         var batch = new ArrayList<Unit>();
         long bytes = 0;
         int words = 0;
@@ -173,13 +205,25 @@ final class ImportWriter {
         return batch;
     }
 
+    private void write(List<Unit> units) {
+        var batch = batchOf(units, state);
+        settle(batch, cluster.apply(batch.write, List.of()));
+    }
+
     /// A refused batch is divided, until its parts fit into a write or one command is to blame.
-    private void write(List<Unit> batch) {
-        var refusal = tryToWrite(batch);
-        if (refusal == null) return;
-        var parts = batch.size() > 1 ? batch : halves(batch.getFirst(), refusal);
+    private void settle(Batch batch, @Nullable String refusal) {
+        if (refusal == null) {
+            onCommitted(batch);
+            return;
+        }
+        var parts = batch.units.size() > 1 ? batch.units : halves(batch.units.getFirst(), refusal);
         write(parts.subList(0, parts.size() / 2));
         write(parts.subList(parts.size() / 2, parts.size()));
+    }
+
+    private void onCommitted(Batch batch) {
+        state = batch.next;
+        hasEnded = batch.units.getLast().equals(Unit.LAST);
     }
 
     private static List<Unit> halves(Unit unit, String refusal) {
@@ -202,21 +246,20 @@ final class ImportWriter {
                 : ImportException.BEGIN_AGAIN);
     }
 
-    private @Nullable String tryToWrite(List<Unit> batch) {
-        var base = Objects.requireNonNullElse(batch.getFirst().state, state);
+    private Batch batchOf(List<Unit> units, ImportState before) {
+        var base = Objects.requireNonNullElse(units.getFirst().state, before);
         var positions = new TreeMap<>(base.positions());
         var commands = new ArrayList<ImportedCommand>();
-        for (var unit : batch) {
+        long bytes = 0;
+        for (var unit : units) {
             commands.addAll(unit.commands);
+            bytes += unit.bytes();
             if (unit.shard != null && unit.end != null) positions.put(unit.shard, unit.end);
         }
         var next = base.withPositions(positions).withBatch(claim + "/" + ++attempts);
-        boolean ends = batch.getLast().equals(Unit.LAST);
+        boolean ends = units.getLast().equals(Unit.LAST);
         if (ends) commands.addAll(next.cleanup());
-        var refusal = cluster.apply(state.toNote(), ends ? "" : next.toNote(), commands);
-        if (refusal != null) return refusal;
-        state = next;
-        hasEnded = ends;
-        return null;
+        return new Batch(units, bytes, next,
+                new NotedWrite(before.toNote(), ends ? "" : next.toNote(), commands));
     }
 }

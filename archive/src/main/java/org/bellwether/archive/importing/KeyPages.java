@@ -15,6 +15,8 @@ import org.bellwether.machine.number.Integers;
 final class KeyPages {
     /// So many values are on their way at once when the keys of a page are read.
     static final int KEYS = 200;
+    /// The receivers of the cluster's pages need only the names. Each page costs the node a view.
+    private static final int CLUSTER_KEYS = 1_000;
 
     private KeyPages() {}
 
@@ -30,9 +32,9 @@ final class KeyPages {
             return Arrays.equals(cursor, BEFORE_FIRST.cursor);
         }
 
-        Page next(RespSocket server, int database) throws IOException {
+        Page next(RespSocket server, int database, int count) throws IOException {
             server.select(database);
-            var reply = RespSocket.list(server.call("SCAN", cursor, "COUNT", KEYS), 2);
+            var reply = RespSocket.list(server.call("SCAN", cursor, "COUNT", count), 2);
             var found = new ArrayList<Bytes>();
             for (var key : RespSocket.list(reply.get(1), 0))
                 found.add(Bytes.wrap(RespSocket.bytes(key)));
@@ -44,7 +46,7 @@ final class KeyPages {
         for (int database : RedisSource.keyCounts(server).keySet()) {
             var page = Page.BEFORE_FIRST;
             do {
-                page = page.next(server, database);
+                page = page.next(server, database, KEYS);
                 receiver.accept(database, page.keys);
             } while (!page.isLast());
         }
@@ -57,7 +59,7 @@ final class KeyPages {
             var page = Page.BEFORE_FIRST;
             do {
                 var before = page;
-                page = cluster.require("SCAN", it -> before.next(it, database));
+                page = cluster.require("SCAN", it -> before.next(it, database, CLUSTER_KEYS));
                 receiver.accept(database, page.keys);
             } while (!page.isLast());
         }

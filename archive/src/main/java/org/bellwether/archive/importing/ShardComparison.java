@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.KeyDigests.Digest;
 import org.bellwether.archive.importing.RedisSource.Shard;
@@ -50,16 +51,34 @@ final class ShardComparison implements AutoCloseable {
     ///
     /// @param different gets the keys of each page that differ
     void compareAll(KeyPages.Receiver<IOException> different) throws IOException {
-        KeyPages.ofServer(source,
-                (database, keys) -> different.accept(database, compare(database, keys)));
-        KeyPages.<IOException>ofCluster(cluster, (database, keys) -> different.accept(database,
-                compare(database, absentInSource(database, keys))));
+        try (var helpers = new ComparisonThreads(run, shard, streams, different)) {
+            KeyPages.ofServer(source, (database, keys) -> {
+                comparedKeys += comparable(keys).size();
+                helpers.submit(database, helper -> helper.compare(database, keys));
+            });
+            KeyPages.<IOException>ofCluster(cluster, (database, keys) -> helpers.submit(database,
+                    helper -> helper.compareAbsent(database, keys)));
+            helpers.finish();
+        }
+    }
+
+    /// Compares those of the cluster's keys that the source lacks, and returns the ones that differ.
+    private List<Bytes> compareAbsent(int database, List<Bytes> keys) throws IOException {
+        var different = new ArrayList<Bytes>();
+        var absent = absentInSource(database, keys).stream()
+                .map(key -> new DatabaseKey(database, key)).toList();
+        KeyPages.of(absent, (_, page) -> different.addAll(compare(database, page)));
+        return different;
     }
 
     private List<Bytes> absentInSource(int database, List<Bytes> keys) throws IOException {
         var own = keys.stream().filter(shard::has).toList();
         if (own.isEmpty()) return own;
         source.select(database);
+        // Redis Cluster refuses keys of several slots in one command.
+        if (!shard.isOfCluster() && RespSocket.number(source.call(
+                Stream.concat(Stream.of("EXISTS"), own.stream()).toArray())) == own.size())
+            return List.of();
         for (var key : own)
             source.add("EXISTS", key);
         source.flush();
@@ -69,10 +88,14 @@ final class ShardComparison implements AutoCloseable {
         return absent;
     }
 
+    private List<Bytes> comparable(List<Bytes> keys) {
+        return keys.stream().filter(key -> shard.has(key) && !run.rules.excludes(key)
+                && !key.equals(KeyCommandMaker.TEMPORARY_KEY)).toList();
+    }
+
     /// Returns the keys that differ.
     List<Bytes> compare(int database, List<Bytes> page) throws IOException {
-        var keys = page.stream().filter(key -> shard.has(key) && !run.rules.excludes(key)
-                && !key.equals(KeyCommandMaker.TEMPORARY_KEY)).toList();
+        var keys = comparable(page);
         if (keys.isEmpty()) return keys;
         run.tasks.check();
         long nowMillis = System.currentTimeMillis();

@@ -9,6 +9,8 @@ import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLSocket;
 import org.bellwether.api.Address;
@@ -85,6 +87,19 @@ public final class RespSocket implements AutoCloseable {
 
     public void flush() throws IOException {
         out.flush();
+    }
+
+    /// Sends a command without waiting for its reply. A socket has no timeout for writes, so it is
+    /// closed if the server stops reading.
+    public void send(List<byte[]> command) throws IOException {
+        var timeout = ForkJoinPool.commonPool().schedule(this::close, SILENCE_MILLIS,
+                TimeUnit.MILLISECONDS);
+        try {
+            out.write(command);
+            out.flush();
+        } finally {
+            timeout.cancel(false);
+        }
     }
 
     /// Returns the next reply as [RespInput#readReply] does, but throws an error.

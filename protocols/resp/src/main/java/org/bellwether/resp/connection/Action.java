@@ -16,7 +16,7 @@ public sealed interface Action {
     /// Replies at once, from the state of this connection or node.
     record Immediate(Answer answer) implements Action {}
 
-    /// Takes time, and runs alone.
+    /// Takes time, and runs alone, unless it has the trait [ServedCommand.Trait#RUNS_AS_WRITE].
     ///
     /// @param inTransaction replies at once instead, inside a transaction; null if a transaction cannot contain it
     record Exclusive(Task task, @Nullable Answer inTransaction) implements Action {}

@@ -92,7 +92,8 @@ final class PendingRequests {
         return !first.blocks() && !next.blocks() && switch (first.action()) {
             case Action.Reads _ -> mayJoinReads(next);
             case Action.Writes _ -> mayJoinWrites(next);
-            case Action.Exclusive _, Action.Immediate _ -> false;
+            case Action.Exclusive _ -> first.runsAsWrite() && mayJoinWrites(next);
+            case Action.Immediate _ -> false;
             case Action.RunsScript _ ->
                 first.onlyReads() ? mayJoinReads(next) : mayJoinWrites(next);
         };

@@ -70,7 +70,9 @@ final class RequestDispatcher {
                 if (isPermitted(request)) answer(request, answer);
             }
             case Action.Exclusive(var task, var _) -> {
-                if (isPermitted(request)) start(request, task);
+                if (request.runsAsWrite())
+                    startChecked(request, task);
+                else if (isPermitted(request)) start(request, task);
             }
             case Action.Reads(var planner) -> start(request, planner);
             case Action.Writes(var planner, var _) -> start(request, planner);
@@ -146,11 +148,17 @@ final class RequestDispatcher {
         }
     }
 
-    private void start(RespRequest request, CommandPlan.Planner planner) {
+    /// Other requests may be running, so a refusal waits for its turn like any reply.
+    private void startChecked(RespRequest request, Action.Task task) {
         start(request, (Action.Task) it -> {
-            // Other requests may be running, so the refusal waits for its turn like any reply.
             var denial = session.access().isAdmin() ? null : it.denialBeforeStart();
             if (denial != null) throw new CommandError(denial.error());
+            task.start(it);
+        });
+    }
+
+    private void start(RespRequest request, CommandPlan.Planner planner) {
+        startChecked(request, it -> {
             if (LargePlans.takes(it))
                 LargePlans.start(it, planner);
             else

@@ -557,7 +557,8 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     /// Whether the request runs together with writes.
     boolean runsAsWrite() {
         return action instanceof Action.Writes
-                || action instanceof Action.RunsScript && !onlyReads();
+                || action instanceof Action.RunsScript && !onlyReads()
+                || command != null && command.is(ServedCommand.Trait.RUNS_AS_WRITE);
     }
 
     /// Fixes the answer of [#onlyReads].

@@ -33,7 +33,9 @@ public record ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcom
         /// It runs at once even between `MULTI` and `EXEC`.
         NEVER_QUEUED,
         /// A transaction cannot contain it.
-        NOT_IN_TRANSACTION
+        NOT_IN_TRANSACTION,
+        /// Its [Action.Exclusive] task passes one write to the store at once, so it can run beside other writes.
+        RUNS_AS_WRITE
     }
 
     public String name() {

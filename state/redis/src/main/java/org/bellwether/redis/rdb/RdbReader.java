@@ -178,8 +178,12 @@ public final class RdbReader {
             int length = 2 + (control >> 5) + (control >> 5 == 7 ? stored.unsignedByte() : 0);
             int distance = 1 + (((control & 31) << Byte.SIZE) | stored.unsignedByte());
             require(distance <= at && length <= text.length - at);
-            for (int end = at + length; at < end; at++)
-                text[at] = text[at - distance];
+            // A repetition may overlap itself, so each copy takes only the bytes that are there.
+            for (int from = at - distance, end = at + length; at < end;) {
+                int count = Math.min(at - from, end - at);
+                System.arraycopy(text, from, text, at, count);
+                at += count;
+            }
         }
         require(at == text.length);
     }
