@@ -94,7 +94,8 @@ train_aot() { # JDK JAR
   rm -f "${2%.jar}"-*.aot
   folder="$(mktemp -d)"
   # shellcheck disable=SC2086 # flags are words
-  "$1/bin/java" $node_flags -XX:AOTCacheOutput="$folder/aot" -jar "$2" rehearse --dir "$folder/data" >"$folder/said" 2>&1 || true
+  "$1/bin/java" $node_flags -XX:AOTCacheOutput="$folder/aot" -jar "$2" rehearse --dir "$folder/data" >"$folder/said" 2>&1 ||
+    echo "bell: the training run has failed, so nodes reach their speed later: $(grep -m 1 '^bell' "$folder/said" || tail -n 1 "$folder/said")" >&2
   # Atomic, because another `bell` may be looking for the file.
   if [ -s "$folder/aot" ]; then mv "$folder/aot" "$cache"; fi
   rm -rf "$folder"
@@ -176,7 +177,7 @@ heap_flag() { # ARGUMENT …
   storage="$(serve_option storage BELLWETHER_STORAGE "$@")"
   limit="$(mebibytes "$(serve_option memory-limit BELLWETHER_MEMORY_LIMIT "$@")")"
   if [ "$limit" -ge 512 ] && [ "$limit" -le 1048576 ]; then
-    heap=$((limit / 2))
+    heap=$((limit > 1024 ? limit - limit / 8 - 384 : limit / 2))
     if [ "$storage" = memory ]; then heap=$((limit - limit / 8 - 128)); fi
     echo "-Xmx${heap}m"
   elif [ "$storage" = memory ]; then

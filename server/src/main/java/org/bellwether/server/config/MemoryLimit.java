@@ -20,11 +20,11 @@ public final class MemoryLimit {
 
     static MemoryBudget ofMachine(StorageKind kind, long heap, long machine) {
         long used = heap + besideHeap(heap);
-        if (kind == StorageKind.MEMORY) return new MemoryBudget(used, heap, 0);
+        if (kind == StorageKind.MEMORY) return new MemoryBudget(used, heap, 0, false);
         // The kernel and its page cache need some memory of a container, too.
         long left = machine / 8 * 7 - used;
         long tables = Math.max(MemoryBudget.TABLES_BYTES_MIN, Math.min(heap, left));
-        return new MemoryBudget(used + tables, heap, tables);
+        return new MemoryBudget(used + tables, heap, tables, false);
     }
 
     /// @param limit for the whole process
@@ -51,12 +51,14 @@ public final class MemoryLimit {
                     .formatted(limit / MIB, heap / MIB, least / MIB,
                             heapBytes(limit, kind) / MIB));
         }
-        return new MemoryBudget(limit, heap, tables);
+        return new MemoryBudget(limit, heap, tables, false);
     }
 
     /// Returns the heap for a limit. The function `heap_flag` in `build/jvm.sh` computes the same.
     public static long heapBytes(long limit, StorageKind kind) {
-        return kind == StorageKind.MEMORY ? limit - limit / 8 - 128 * MIB : limit / 2;
+        long most = limit - limit / 8;
+        // A row is read several times as fast from the heap as from RocksDB's cache.
+        return kind == StorageKind.MEMORY ? most - 128 * MIB : Math.max(limit / 2, most - 384 * MIB);
     }
 
     private static long besideHeap(long heap) {

@@ -49,7 +49,7 @@ class MemoryLimitTest {
 
     @ParameterizedTest
     @CsvSource({"65537, 1024, 65536 MB", "300, 150, at least 512 MB",
-            "2048, 2000, -Xmx1024m"})
+            "2048, 2000, -Xmx1408m"})
     void limitOutOfRangeIsRefused(long megabytes, long heapMegabytes, String expected) {
         var refused = assertThrows(IllegalArgumentException.class,
                 () -> MemoryLimit.of(megabytes * MIB, StorageKind.ROCKSDB, heapMegabytes * MIB,

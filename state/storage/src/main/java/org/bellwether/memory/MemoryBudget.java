@@ -11,7 +11,8 @@ import org.bellwether.api.Limits;
 /// @param limitBytes  for the whole process
 /// @param heapBytes   maximum of the Java heap
 /// @param tablesBytes for RocksDB, outside of the heap; 0 for tables in memory
-public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
+/// @param isEmbedded  whether the heap belongs to a program around the node
+public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, boolean isEmbedded) {
     private static final long MIB = 1 << 20;
     public static final long TABLES_BYTES_MIN = 32 * MIB;
     public static final long EMBEDDED_TABLES_BYTES = 160 * MIB;
@@ -35,7 +36,7 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
     public static MemoryBudget of(long heapBytes, long tablesBytes) {
         long collectorBytes = heapBytes / 32;
         return new MemoryBudget(heapBytes + collectorBytes + JVM_BYTES + tablesBytes, heapBytes,
-                tablesBytes);
+                tablesBytes, true);
     }
 
     /// The heap for all uses together. The garbage collector needs the rest to work in.
@@ -114,10 +115,13 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
         return Math.clamp(heapBytes / 7, 64 * MIB, 128 * MIB);
     }
 
-    /// It also follows RocksDB's memory, because the heap may belong to a program around the node.
+    /// Rows get the heap that a node does not need for usual requests. An embedded node takes only
+    /// as much as the memory for its tables suggests.
     public long rowCacheBytes() {
-        return Math.min(48 * MIB, heapBytes / 20)
-                + Math.clamp(heapBytes - 512 * MIB, 0, tablesBytes - memtableBytes()) / 2;
+        long spare = Math.max(0, heapBytes - 512 * MIB);
+        return Math.min(48 * MIB, heapBytes / 20) + (isEmbedded
+                ? Math.min(spare, tablesBytes - memtableBytes()) / 2
+                : spare / 8 * 7);
     }
 
     public long memtableBytes() {

@@ -35,6 +35,7 @@ public final class RowIndex {
     /// Number of rows in each part.
     private int[] sizes = new int[1];
     private int size;
+    private long slotCount = SLOTS_MIN;
     /// Slots of the keys in [#warm].
     private final long[] warming = new long[WARMED_MAX];
     /// Prevents the compiler from removing the reads in [#warm].
@@ -50,6 +51,11 @@ public final class RowIndex {
 
     public int size() {
         return size;
+    }
+
+    /// Returns the size of the slots, which stay when rows are removed.
+    public long heapBytes() {
+        return slotCount * Long.BYTES;
     }
 
     /// @return the slot of the row with this key; negative if there is none
@@ -159,12 +165,14 @@ public final class RowIndex {
         for (long row : parts[part])
             if (row != 0) slots[freeSlot(row, slots)] = row;
         parts[part] = slots;
+        slotCount += slots.length / 2;
     }
 
     private void split() {
         var before = parts[0];
         parts = new long[PARTS][2 * before.length / PARTS];
         sizes = new int[PARTS];
+        slotCount *= 2;
         for (long row : before)
             if (row != 0) put(row);
     }

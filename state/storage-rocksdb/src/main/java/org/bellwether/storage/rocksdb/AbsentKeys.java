@@ -1,5 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
+import java.util.Arrays;
 import org.bellwether.storage.RowStorage.Change;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -15,22 +16,30 @@ import org.jspecify.annotations.Nullable;
 /// absent ones pass. A new one is built when lookups in vain have cost more than a scan will. So a
 /// node that seldom looks for absent keys has no filter.
 ///
+/// Scripts also ask again and again for keys that were deleted, which the filter lets pass. So the last
+/// absent keys are remembered, each in one slot that the next key with that slot takes over.
+///
 /// *Threads.* The event loop.
 final class AbsentKeys implements AutoCloseable {
     static final int MISSES_MIN = 4_096;
     /// A scan reads about this much in the time of one lookup.
     private static final int SCANNED_BYTES_PER_MISS = 4_096;
+    private static final int SCANNED_KEYS_PER_MISS = 8;
     /// A scan of larger tables would keep the disk busy for too long.
     private static final long SCANNED_BYTES_MAX = 4L << 30;
     private static final int CAPACITY_MIN = 256 * 1024;
     private static final int CAPACITY_PER_KEY = 3;
     /// The keys of a larger commit would take too long to add.
     private static final int CHANGES_MAX = 100_000;
+    private static final int RECENT_KEYS = 2_048;
+    private static final int RECENT_KEY_BYTES_MAX = 256;
 
+    private final @Nullable Bytes[] recent = new Bytes[RECENT_KEYS];
     private final int capacityMax;
     private @Nullable KeyFilter filter;
     private @Nullable Scan scan;
     private long misses;
+    private boolean hasRecent;
 
     /// The next filter, while it is built.
     private static final class Scan {
@@ -65,7 +74,28 @@ final class AbsentKeys implements AutoCloseable {
 
     /// Returns true only if the tables have no such key.
     boolean isAbsent(Bytes key) {
-        return filter != null && !filter.mayContain(key);
+        return isRecent(key) || filter != null && !filter.mayContain(key);
+    }
+
+    private boolean isRecent(Bytes key) {
+        var known = recent[slotOf(key)];
+        return known != null && known.hashCode() == key.hashCode() && known.equals(key);
+    }
+
+    private static int slotOf(Bytes key) {
+        return key.hashCode() & RECENT_KEYS - 1;
+    }
+
+    /// Called for a key that has turned out to be absent.
+    void remember(Bytes key) {
+        if (capacityMax == 0 || key.length() > RECENT_KEY_BYTES_MAX) return;
+        recent[slotOf(key)] = key;
+        hasRecent = true;
+    }
+
+    /// Returns the size of the filters.
+    long heapBytes() {
+        return (filter == null ? 0 : filter.bytes()) + (scan == null ? 0 : scan.filter.bytes());
     }
 
     /// Called when RocksDB was asked for a key that it does not have.
@@ -74,7 +104,7 @@ final class AbsentKeys implements AutoCloseable {
         if (scan != null || ++misses < MISSES_MIN) return;
         long keys = database.metadata().keys();
         long bytes = database.fileBytes();
-        if (misses < keys + bytes / SCANNED_BYTES_PER_MISS) return;
+        if (misses < keys / SCANNED_KEYS_PER_MISS + bytes / SCANNED_BYTES_PER_MISS) return;
         misses = 0;
         if (keys >= capacityMax || bytes > SCANNED_BYTES_MAX) return;
         int capacity = (int) Math.min(capacityMax, Math.max(CAPACITY_MIN, CAPACITY_PER_KEY * keys));
@@ -91,6 +121,10 @@ final class AbsentKeys implements AutoCloseable {
     /// Must get every commit.
     void committed(List<Change> changes) {
         if (changes.size() > CHANGES_MAX) forget();
+        if (hasRecent) {
+            for (var change : changes)
+                if (isRecent(change.key())) recent[slotOf(change.key())] = null;
+        }
         if (filter != null) add(changes, filter);
         if (scan != null && !scan.isCancelled) add(changes, scan.filter);
     }
@@ -103,6 +137,8 @@ final class AbsentKeys implements AutoCloseable {
     /// Called when the tables get keys in another way than by a commit.
     void forget() {
         filter = null;
+        Arrays.fill(recent, null);
+        hasRecent = false;
         if (scan == null) return;
         scan.isCancelled = true;
         scan.view.close();

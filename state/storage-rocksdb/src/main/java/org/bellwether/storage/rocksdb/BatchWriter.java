@@ -26,7 +26,7 @@ final class BatchWriter implements Batch.InMemory {
 
     @Override
     public void putRow(Bytes key, Versioned row) {
-        begin(RowRecords.bytesMax(key, row));
+        begin(BatchRecord.bytesMax(Rows.keyBytes(key), Rows.valueBytes(row)));
         RowRecords.write(bytes, key, row);
     }
 

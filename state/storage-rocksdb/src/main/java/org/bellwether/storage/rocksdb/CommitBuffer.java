@@ -36,7 +36,6 @@ final class CommitBuffer {
     private @Nullable Database writtenTo;
 
     void add(List<Change> changes) {
-        rows.beginCommit();
         for (var change : changes) {
             var key = change.key();
             var value = change.value();

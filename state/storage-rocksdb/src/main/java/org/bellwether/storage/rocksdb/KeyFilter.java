@@ -19,6 +19,10 @@ final class KeyFilter {
         this.words = new AtomicLongArray(Math.ceilDiv(capacity, Long.BYTES / BYTES_PER_KEY));
     }
 
+    long bytes() {
+        return (long) words.length() * Long.BYTES;
+    }
+
     void add(Bytes key) {
         long hash = hash(key);
         int at = wordOf(hash);

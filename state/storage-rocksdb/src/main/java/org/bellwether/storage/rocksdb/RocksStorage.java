@@ -39,8 +39,8 @@ import org.rocksdb.Options;
 ///   next call reports any other error of these threads, at the latest [#isCongested] or [#flush].
 /// * [#close] waits for a file that is being written, and for a buffer that is being passed to RocksDB.
 public final class RocksStorage implements Storage {
-    /// [RecentRows] and [AbsentKeys] may each take this fraction of the memory for rows.
-    private static final int SMALL_CACHE_SHARE = 16;
+    /// The filter of [AbsentKeys] needs at most this fraction of the memory that rows get.
+    private static final int FILTER_SHARE = 16;
 
     private final TablesFolder folder;
     private final RocksConfig config;
@@ -49,7 +49,6 @@ public final class RocksStorage implements Storage {
     private final Readers readers = new Readers();
     private final BacklogThread drain = new BacklogThread();
     private final DatabaseReplacement replacement;
-    private final RecentRows recent;
     private final RowCache rows;
     private final AbsentKeys absent;
     /// Held by every user of files in the folder.
@@ -81,10 +80,8 @@ public final class RocksStorage implements Storage {
         this.config = config;
         this.tuning = tuning;
         this.slowDiskDetector = new SlowDiskDetector(config.patience());
-        long share = config.rowBytes() / SMALL_CACHE_SHARE;
-        this.recent = new RecentRows(share);
-        this.absent = new AbsentKeys(share);
-        this.rows = new RowCache(config.rowBytes() - 2 * share);
+        this.absent = new AbsentKeys(config.rowBytes() / FILTER_SHARE);
+        this.rows = new RowCache(config.rowBytes());
         this.replacement = new DatabaseReplacement(this, drain);
         this.references = new References(() -> {
             tuning.close();
@@ -102,6 +99,7 @@ public final class RocksStorage implements Storage {
             throw refused;
         }
         this.durable = database.writtenMetadata().appliedIndex();
+        if (database.metadata().equals(CommitMetadata.NONE)) rows.onTablesEmptied();
     }
 
     private Database openActive() {
@@ -147,21 +145,24 @@ public final class RocksStorage implements Storage {
     public @Nullable Versioned get(Bytes key) {
         requireOpen();
         database.requireWorking();
-        var known = recent.get(key);
-        if (known != null) return known.row();
-        if (absent.isAbsent(key)) return null;
         var found = rows.get(key);
-        if (found == null) found = readAndCache(key);
-        recent.put(key, found);
-        return found;
+        return found != null || isKnownToBeAbsent(key) ? found : readAndCache(key);
+    }
+
+    /// For a key that the cache lacks.
+    private boolean isKnownToBeAbsent(Bytes key) {
+        return rows.isComplete() || absent.isAbsent(key);
     }
 
     private @Nullable Versioned readAndCache(Bytes key) {
         var buffer = database.findBuffer(key);
         var found = buffer == null ? database.read(key) : buffer.get(key);
-        if (found != null)
+        if (found != null) {
             rows.put(key, found);
-        else if (buffer == null) absent.missed(database);
+        } else {
+            absent.remember(key);
+            if (buffer == null) absent.missed(database);
+        }
         return found;
     }
 
@@ -174,6 +175,7 @@ public final class RocksStorage implements Storage {
     @Override
     public void drawOn(MemoryAccount account) {
         account.count(MemoryUse.STORAGE, () -> database.backlogBytes());
+        account.count(MemoryUse.INDEXES, absent::heapBytes);
         account.count(MemoryUse.CACHE, rows::bytes);
         account.onUpdate(() -> rows.limitTo(account.freeBytes()));
     }
@@ -186,8 +188,7 @@ public final class RocksStorage implements Storage {
     @Override
     public boolean isInMemory(Bytes key) {
         requireOpen();
-        return recent.get(key) != null || absent.isAbsent(key) || rows.get(key) != null
-                || database.hasInMemory(key);
+        return rows.get(key) != null || isKnownToBeAbsent(key) || database.hasInMemory(key);
     }
 
     @Override
@@ -235,16 +236,12 @@ public final class RocksStorage implements Storage {
                     "applied index " + metadata.appliedIndex() + " does not follow " + before);
         }
         database.commit(changes, metadata, replaces);
-        if (replaces) clearCaches();
-        recent.changed(changes);
+        if (replaces) {
+            rows.onTablesEmptied();
+            absent.forget();
+        }
         rows.changed(changes);
         absent.committed(changes);
-    }
-
-    private void clearCaches() {
-        recent.clear();
-        rows.clear();
-        absent.forget();
     }
 
     @Override
@@ -388,7 +385,8 @@ public final class RocksStorage implements Storage {
         var installed = restored.take(this);
         replaceBy(installed);
         durable = Math.min(durable, installed.writtenMetadata().appliedIndex());
-        clearCaches();
+        rows.clear();
+        absent.forget();
     }
 
     @Override

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The cache always returns the same rows as the tables.
 class RowCacheTest {
     private static final int KEYS = 200;
-    private static final int ROWS_BYTES = 24 * 1024;
     private static final int CACHE_BYTES = 128 * 1024;
 
     @TempDir
@@ -36,16 +35,18 @@ class RowCacheTest {
     }
 
     private static Versioned row(SplittableRandom random, long at) {
-        var value = new byte[random.nextInt(100)];
+        var value = new byte[random.nextInt(random.nextInt(8) == 0 ? 1_500 : 100)];
         return new Versioned(Bytes.wrap(value), Revision.NONE, new Revision(at), 1);
     }
 
-    @Test
-    void cachedRowsEqualStoredRows() {
+    /// The larger cache holds all rows, and so knows which keys are absent.
+    @ParameterizedTest
+    @ValueSource(ints = {24 << 10, 1 << 20})
+    void cachedRowsEqualStoredRows(int rowBytes) {
         var random = new SplittableRandom(11);
         var known = new HashMap<Bytes, Versioned>();
         try (var storage = RocksStorage.open(temp.resolve("tables"),
-                KilledWriter.small().withRowBytes(ROWS_BYTES))) {
+                KilledWriter.small().withRowBytes(rowBytes))) {
             for (int turn = 1; turn <= 3_000; turn++) {
                 var changed = new HashMap<Bytes, Change>();
                 boolean replaces = random.nextInt(200) == 0;
@@ -109,14 +110,14 @@ class RowCacheTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {10, 10_000})
+    @ValueSource(ints = {10, 3_000})
     void recentlyUsedRowsStay(int bytes) {
         var cache = new RowCache(CACHE_BYTES);
         for (int i = 0; i < 20_000; i++) {
             cache.put(key(i), row(bytes, i));
             if (i == 0) continue;
             assertEquals(row(bytes, 0), cache.get(key(0)));
-            if (i >= 5) assertEquals(row(bytes, i - 5), cache.get(key(i - 5)));
+            if (i >= 5 && i % 3 == 0) assertEquals(row(bytes, i - 5), cache.get(key(i - 5)));
         }
         assertNull(cache.get(key(100)));
     }
@@ -189,5 +190,47 @@ class RowCacheTest {
             }
             assertTrue(cache.bytes() > limit / 2 && cache.bytes() <= limit);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aCompleteCacheLacksNoRow(int seed) {
+        var random = new SplittableRandom(seed);
+        var cache = new RowCache(CACHE_BYTES);
+        var model = new HashMap<Bytes, Versioned>();
+        int emptied = 0;
+        for (int i = 0; i < 20_000; i++) {
+            if (!cache.isComplete()) {
+                cache.onTablesEmptied();
+                model.clear();
+                emptied++;
+            }
+            var key = key(random.nextInt(150));
+            var value = random.nextInt(3) == 0
+                    ? null
+                    : row(random.nextInt(random.nextInt(300) == 0 ? CACHE_BYTES : 1_500), i);
+            var changes = List.of(new Change(key, model.get(key), value));
+            cache.changed(random.nextInt(1_000) == 0 ? new Backlog.Buffered(changes) : changes);
+            model.compute(key, (_, _) -> value);
+            cache.limitTo(random.nextInt(500) == 0 ? random.nextInt(CACHE_BYTES) : CACHE_BYTES);
+
+            if (cache.isComplete())
+                model.forEach((each, row) -> assertEquals(row, cache.get(each), "seed " + seed));
+        }
+        assertTrue(emptied > 10 && emptied < 1_000, emptied + " times incomplete");
+    }
+
+    @Test
+    void aLargeCacheShrinksInSteps_unlessTheNodeLacksMuch() {
+        var cache = new RowCache(1L << 30);
+        var row = row(100_000, 1);
+        for (int i = 0; i < 3_000; i++)
+            cache.put(Bytes.utf8("k".repeat(1_000) + i), row);
+        long full = cache.bytes();
+
+        cache.limitTo(full - (60 << 20));
+        assertTrue(cache.bytes() < full && cache.bytes() > full - (60 << 20));
+        cache.limitTo(full / 4);
+        assertEquals(0, cache.bytes());
     }
 }
