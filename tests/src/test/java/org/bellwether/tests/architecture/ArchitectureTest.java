@@ -349,7 +349,7 @@ class ArchitectureTest {
                     .outside("com.sun.net.httpserver"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "frontend.tls"),
-            commands("cli.serve").uses("memory")
+            commands("cli.serve").uses("memory", "archive.resp")
                     .uses("node.bootstrap", "server.declared", "server.offline", "archive.backups",
                             "archive.backups.format", "archive.backups.store", "raft")
                     .uses("server", "server.folder", "server.config", "frontend.tls",
