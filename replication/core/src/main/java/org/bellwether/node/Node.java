@@ -247,6 +247,8 @@ public final class Node {
         memory.count(MemoryUse.LOG,
                 () -> driver().heapBytes() + writes.heapBytes());
         memory.count(MemoryUse.TRANSFERS, () -> sender.heapBytes() + assembler.heapBytes());
+        memory.shedWith(writes::rejectLargestWaiting);
+        memory.shedWith(longValues::rejectNewest);
     }
 
     /// Keeps a preferred leader that is about to stop from asking for leadership again.

@@ -24,7 +24,9 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
+import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -101,6 +103,25 @@ class LongValuesTest {
         assertInstanceOf(Refusal.ConditionFailed.class, ((Outcome.Refused) outcome).why());
         assertEquals(Optional.of(SHORT), get(node));
         LocalCluster.await("one key and the catalog", () -> node.metadata().keys() == 2);
+    }
+
+    @Test
+    void anExhaustedNodeRejectsAnIncompleteUploadWhole(@TempDir Path folder) throws Exception {
+        try (var two = new LocalCluster(folder, 2)) {
+            two.awaitReady();
+            var replica = two.replica();
+            replica.store.put(KEY, SHORT).join();
+            replica.transport.sendFilter = message -> Optional.of(message)
+                    .filter(it -> !(it instanceof PeerMessage.Forward));
+            replica.loop.execute(() -> new MemoryClaim(replica.node.memory())
+                    .hold(replica.node.memory().freeBytes() + (64 << 20)));
+
+            var outcome = replica.store.write(new Command.Put(KEY, VALUE), TIMEOUT).join();
+
+            assertTrue(assertInstanceOf(Outcome.Overloaded.class, outcome).toString()
+                    .contains("need the memory"), outcome::toString);
+            assertEquals(Optional.of(SHORT), get(two.leader()));
+        }
     }
 
     @Test

@@ -7,6 +7,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.bellwether.api.Outcome;
 
 /// Keeps all uses of a node's heap together within [MemoryBudget#sharedBytes] (ADR 33).
 ///
@@ -16,12 +18,15 @@ import java.util.function.LongSupplier;
 /// 1. The row cache shrinks.
 /// 2. Large requests wait at a [MemoryGate], before they are received.
 /// 3. Work whose [MemoryClaim] cannot grow is dropped. It waits for memory, and runs once more.
-/// 4. If that fails too, its request is rejected.
+/// 4. If that fails too, its request is rejected. So are waiting writes whose memory a committed entry needs.
 ///
 /// *Threads.* The event loop; claims also grow on other threads.
 public final class MemoryAccount {
     /// The longest wait for memory, whose holder may itself wait for the waiter.
     static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private static final Outcome SHED = new Outcome.Overloaded(Outcome.Busy.FULL,
+            "committed writes need the memory of this write");
 
     private final MemoryBudget budget;
     private final List<Gauge> gauges = new ArrayList<>();
@@ -56,6 +61,18 @@ public final class MemoryAccount {
         listeners.add(listener);
     }
 
+    /// Adds a queue of large requests that have had no effect yet. A committed entry cannot wait for
+    /// their memory, so each tick rejects one of them while the account [is exhausted][#isExhausted].
+    ///
+    /// @param rejectsOne answers a request with this outcome, and returns false if it has none
+    public void shedWith(Predicate<Outcome> rejectsOne) {
+        onUpdate(() -> {
+            if (!isExhausted() || !rejectsOne.test(SHED)) return;
+            rejections++;
+            measure();
+        });
+    }
+
     /// Called at each tick.
     public void update() {
         measure();
@@ -83,7 +100,7 @@ public final class MemoryAccount {
     boolean isExhaustedBy(long moreBytes) {
         var first = repeating.peekFirst();
         long free = freeBytes() + (first == null ? 0 : first.bytes());
-        return moreBytes - free > 2 * MemoryBudget.SMALL_WORK_BYTES;
+        return moreBytes - free > MemoryBudget.SMALL_WORK_BYTES;
     }
 
     /// Whether requests hold enough to cause long garbage collections.

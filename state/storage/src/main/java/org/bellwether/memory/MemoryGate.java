@@ -5,6 +5,9 @@ package org.bellwether.memory;
 public final class MemoryGate {
     /// While work is running, which will free its memory.
     private static final long BUSY_PATIENCE_NANOS = 3 * MemoryAccount.PATIENCE_NANOS;
+    /// After this time, the requests that hold the memory probably wait for this one. It then passes,
+    /// and the exhausted account rejects some of them.
+    private static final long DEADLOCK_NANOS = 5 * MemoryAccount.PATIENCE_NANOS;
 
     private final MemoryAccount account;
     private boolean isClosed;
@@ -17,7 +20,7 @@ public final class MemoryGate {
     /// Whether the request may be received now. Otherwise the caller asks again at the next tick.
     ///
     /// @param isAlone whether no earlier request of the queue holds memory. Then it may
-    ///                exceed the budget after a while, unless that endangers the heap
+    ///                exceed the budget after a while
     public boolean admits(long bytes, boolean isAlone, long nowNanos) {
         account.measure();
         // Further requests leave room for the first one to be executed and applied.
@@ -31,7 +34,8 @@ public final class MemoryGate {
                 ? MemoryAccount.PATIENCE_NANOS
                 : BUSY_PATIENCE_NANOS);
         // If no other request holds much, waiting frees nothing.
-        boolean mayOverdraw = !account.isExhaustedBy(bytes) || !account.holdsLargeRequests();
+        boolean mayOverdraw = !account.isExhaustedBy(bytes) || !account.holdsLargeRequests()
+                || account.claimedBytes.get() == 0 && nowNanos - closedNanos >= DEADLOCK_NANOS;
         isClosed = !fits && !(isOverdue && mayOverdraw);
         return !isClosed;
     }

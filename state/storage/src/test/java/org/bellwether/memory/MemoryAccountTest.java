@@ -94,14 +94,37 @@ class MemoryAccountTest {
     }
 
     @Test
-    void aGateStaysClosedWhileOtherRequestsLeaveNoSafeRoom() {
-        clientBytes = 190 * MIB;
+    void aGateStaysClosedWhileOtherRequestsLeaveNoSafeRoom_butEndsADeadlock() {
+        clientBytes = 150 * MIB;
+        var entry = new MemoryClaim(account);
+        entry.hold(40 * MIB);
         assertFalse(gate.admits(32 * MIB, true, 0));
         assertFalse(gate.admits(32 * MIB, true, 10 * MemoryAccount.PATIENCE_NANOS));
 
-        clientBytes = 0;
-        account.count(MemoryUse.DATA, () -> 190 * MIB);
+        entry.close();
+        clientBytes = 190 * MIB;
         assertTrue(gate.admits(32 * MIB, true, 10 * MemoryAccount.PATIENCE_NANOS));
+    }
+
+    @Test
+    void aGateWaitsOnlyBrieflyIfNoRequestCanFreeTheMemory() {
+        account.count(MemoryUse.DATA, () -> 190 * MIB);
+
+        assertFalse(gate.admits(32 * MIB, true, 0));
+        assertTrue(gate.admits(32 * MIB, true, MemoryAccount.PATIENCE_NANOS));
+    }
+
+    @Test
+    void waitingWritesAreRejectedUntilACommittedEntryFits() {
+        clientBytes = 120 * MIB;
+        account.shedWith(_ -> (clientBytes -= 30 * MIB) >= 0);
+        new MemoryClaim(account).hold(140 * MIB);
+
+        for (int tick = 0; tick < 10; tick++)
+            account.update();
+
+        assertEquals(60 * MIB, clientBytes);
+        assertEquals(2, account.rejections());
     }
 
     @Test

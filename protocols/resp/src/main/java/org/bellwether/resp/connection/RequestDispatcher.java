@@ -145,6 +145,10 @@ final class RequestDispatcher {
             task.start(request);
         } catch (CommandError refused) {
             request.refuse(refused);
+        } catch (RuntimeException bug) {
+            // The connection closes, and no answer will release this.
+            request.releaseLongValue();
+            throw bug;
         }
     }
 

@@ -99,6 +99,11 @@ public final class Write {
         }
     }
 
+    /// Whether [#decode] makes new objects.
+    public boolean needsDecoding() {
+        return decoded == null;
+    }
+
     public Command decode(CallTable table) {
         return decoded == null ? CommandCodec.decode(encoded(), table) : decoded;
     }

@@ -18,6 +18,9 @@ public final class Inbox {
     static final Outcome LOST_WITH_LEADERSHIP = new Outcome.Overloaded(Busy.NO_LEADER,
             "no majority confirmed the leader; the write has changed nothing");
 
+    /// Rejecting a smaller write frees too little.
+    private static final int SHED_BYTES_MIN = 1 << 20;
+
     private final Limits limits;
     private List<PendingWrite> writes = new ArrayList<>();
     /// False if repeated writes are not in their places yet.
@@ -198,6 +201,16 @@ public final class Inbox {
     void refuseForwarded() {
         PendingCall.answerAll(take(PendingWrite::isBoundToTerm),
                 new Outcome.NotLeader(null));
+    }
+
+    /// Answers the largest write, unless all are small.
+    ///
+    /// @return whether there was one
+    boolean rejectLargest(Outcome outcome) {
+        var largest = writes.stream().filter(write -> write.command.bytes >= SHED_BYTES_MIN)
+                .max(Comparator.comparingInt(write -> write.command.bytes));
+        largest.ifPresent(write -> PendingCall.answerAll(take(write::equals), outcome));
+        return largest.isPresent();
     }
 
     void answerAll(Outcome outcome) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -148,6 +149,17 @@ public final class LongValueWrites {
         }
     }
 
+    /// Answers the newest write whose value is not stored completely, so that it has changed no key.
+    ///
+    /// @return whether there was one
+    public boolean rejectNewest(Outcome outcome) {
+        var newest = waiting.isEmpty()
+                ? running.reversed().stream().filter(ValueUpload::lacksPieces).findFirst()
+                : Optional.of(waiting.removeLast());
+        newest.ifPresent(write -> write.answer(outcome));
+        return newest.isPresent();
+    }
+
     /// See [PendingCall#postpone].
     public void postpone(long nanos) {
         PendingCall.postpone(running, nanos);
@@ -179,7 +191,8 @@ public final class LongValueWrites {
     }
 
     private final class ValueUpload extends PendingCall {
-        private final Bytes value;
+        /// Empty after the answer, because unanswered pieces still refer to this object.
+        private Bytes value;
         private final Upload.Finish finish;
         private final Ack ack;
         /// Bytes that the cluster has stored.
@@ -211,6 +224,10 @@ public final class LongValueWrites {
             } else {
                 answer(whyLate);
             }
+        }
+
+        boolean lacksPieces() {
+            return stored < value.length();
         }
 
         private Duration timeLeft() {
@@ -273,6 +290,7 @@ public final class LongValueWrites {
             if (sent > 0 && !mayHaveFinished && machine.version() >= RulesVersion.V6)
                 store.get().write(new Upload.Piece(finish.id(), 0, Bytes.EMPTY),
                         Duration.ofMillis(limits.timeoutMillisMax()), _ -> {});
+            value = Bytes.EMPTY;
             running.remove(this);
             startWaiting();
         }

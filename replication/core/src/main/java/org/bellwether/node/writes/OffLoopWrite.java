@@ -12,12 +12,14 @@ import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteHost;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.Write;
 import org.bellwether.node.state.LongWork;
+import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.View;
@@ -25,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One write that the leader executes off the loop, in an entry of its own.
 final class OffLoopWrite implements WriteHost {
+    /// The objects of one key or argument in a decoded command.
+    private static final int PART_OBJECT_BYTES = 96;
+    /// The least that one of them takes in an encoded command.
+    private static final int PART_BYTES_MIN = 8;
+
     final PendingWrite write;
     final MemoryClaim memory;
     private final Layers layers;
@@ -33,6 +40,8 @@ final class OffLoopWrite implements WriteHost {
     private boolean hasStarted;
     private long beganNanos;
     private int slices;
+    /// The memory of the command, if the thread has decoded it.
+    private long decodedBytes;
     /// Used by the thread only.
     private @Nullable View view;
 
@@ -42,7 +51,6 @@ final class OffLoopWrite implements WriteHost {
         this.write = write;
         this.layers = layers;
         this.thread = new LongWork<>(layers, slicing);
-        long decodedBytes = write.command.isUndecoded ? write.command.bytes : 0;
         this.budget = thread.budget().withMemory(bytes -> memory.tryHold(decodedBytes + bytes));
         this.memory = memory;
     }
@@ -66,12 +74,15 @@ final class OffLoopWrite implements WriteHost {
     }
 
     private Outcome perform(Function<Command, Outcome> entry, CallTable calls, Limits limits) {
+        // Decoding cannot stop halfway, so the worst case must fit.
+        holdDecoded(Math.min(write.command.bytes / PART_BYTES_MIN, limits.batchCommandsMax()));
         Command command;
         try {
             command = write.command.decode(calls);
         } catch (IllegalArgumentException malformed) {
             return new Outcome.Refused(Write.notACommand(malformed));
         }
+        holdDecoded(RequestDescription.partCount(command));
         if (!write.command.isUndecoded) return entry.apply(command);
         int needed = RulesVersion.neededBy(command);
         int version = thread.metadata().version();
@@ -79,6 +90,13 @@ final class OffLoopWrite implements WriteHost {
                 ? Machine.needsNewerRules(needed, version)
                 : Write.refusalOf(command, write.ack, limits, calls);
         return refusal == null ? entry.apply(command) : new Outcome.Refused(refusal);
+    }
+
+    /// @throws TurnOverException if the node lacks the memory
+    private void holdDecoded(long parts) {
+        if (!write.command.needsDecoding()) return;
+        decodedBytes = write.command.bytes + PART_OBJECT_BYTES * parts;
+        if (!memory.tryHold(decodedBytes)) throw new TurnOverException();
     }
 
     boolean hasStarted() {

@@ -136,6 +136,11 @@ public final class Writes {
                 + (executor == null ? 0 : executor.pieceBytes());
     }
 
+    /// See [Inbox#rejectLargest].
+    public boolean rejectLargestWaiting(Outcome outcome) {
+        return inbox.rejectLargest(outcome);
+    }
+
     /// Whether a caller still waits for an outcome.
     boolean hasUnanswered() {
         return isWaiting() || appended.hasCallers() || unchanged.hasCallers() || !sent.isEmpty();
