@@ -177,7 +177,9 @@ heap_flag() { # ARGUMENT …
   storage="$(serve_option storage BELLWETHER_STORAGE "$@")"
   limit="$(mebibytes "$(serve_option memory-limit BELLWETHER_MEMORY_LIMIT "$@")")"
   if [ "$limit" -ge 512 ] && [ "$limit" -le 1048576 ]; then
-    heap=$((limit > 1024 ? limit - limit / 8 - 384 : limit / 2))
+    heap=$((limit - limit / 8 - 384))
+    heap=$((heap > 20480 ? 20480 : heap))
+    heap=$((heap < limit / 2 ? limit / 2 : heap))
     if [ "$storage" = memory ]; then heap=$((limit - limit / 8 - 128)); fi
     echo "-Xmx${heap}m"
   elif [ "$storage" = memory ]; then

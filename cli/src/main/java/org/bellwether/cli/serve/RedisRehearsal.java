@@ -19,14 +19,16 @@ final class RedisRehearsal implements RehearseCommand.Client {
     private static final List<List<String>> PIPELINES = List.of(List.of("SET k% $"),
             List.of("GET k%"), List.of("HSET hash f% $", "ZADD zset % m%", "SADD set m%"),
             List.of("HGET hash f%", "ZSCORE zset m%"),
-            List.of("LPUSH list $", "XADD stream MAXLEN ~ 1000 * f $", "LPUSH list $", "RPOP list"));
+            List.of("LPUSH list $", "XADD stream MAXLEN ~ 1000 * f $", "LPUSH list $",
+                    "RPOP list"));
     /// Commands that clients send less often. The first of each kind should be fast, too.
     private static final List<String> OTHERS = List.of("MSET a 1 b 2 c 3", "MGET a b c none",
             "EXISTS a b", "MULTI", "SET a 1", "INCR a", "HDEL hash f%", "GET a", "EXEC", "WATCH a",
             "UNWATCH", "KEYS a*", "SCAN 0 MATCH k2* COUNT 50", "DBSIZE", "INCRBY counter 5",
             "APPEND text more", "STRLEN text", "SET lock x NX PX 500", "SETEX short 1 x",
             "EXPIRE b 100", "TTL b", "PERSIST b", "GETDEL c", "DEL a b", "LRANGE list 0 9",
-            "ZRANGE zset 0 9", "XREVRANGE stream + - COUNT 2", "PUBLISH news hello", "INFO", "PING");
+            "ZRANGE zset 0 9", "XREVRANGE stream + - COUNT 2", "PUBLISH news hello", "INFO",
+            "PING");
     /// Uses what locks and rate limiters use.
     private static final String LIMITER = """
             local count = tonumber(redis.call('get', KEYS[1]) or '0')

@@ -1,6 +1,5 @@
 package org.bellwether.cli.serve;
 
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -83,7 +82,8 @@ public final class RehearseCommand implements Runnable {
         for (var at : nodes) {
             var name = "n" + (configs.size() + 1);
             var config = new ServerConfig(dir.resolve(name), at.http, at.peer, false)
-                    .withStorage(StorageKind.ROCKSDB).withMemory(MemoryLimit.ofMachine(StorageKind.ROCKSDB))
+                    .withStorage(StorageKind.ROCKSDB)
+                    .withMemory(MemoryLimit.ofMachine(StorageKind.ROCKSDB))
                     .withResp(at.resp, null, Consistency.LINEARIZABLE, null);
             configs.add(config);
             founders.add(new Bootstrap.Founder(config.dir(), name, at.http, at.peer,

@@ -57,6 +57,16 @@ class MemoryLimitTest {
         assertTrue(String.valueOf(refused.getMessage()).contains(expected), refused::getMessage);
     }
 
+    /// Such a key with 128 bytes takes 176 bytes, and up to 22 in the index.
+    @Test
+    void fourGigabytesCacheTenMillionKeys() {
+        var budget = MemoryLimit.of(4 * GIB, StorageKind.ROCKSDB,
+                MemoryLimit.heapBytes(4 * GIB, StorageKind.ROCKSDB), 8 * GIB);
+
+        assertTrue(budget.rowCacheBytes() > 10_000_000L * 200, budget::toString);
+        assertTrue(budget.rowCacheBytes() + budget.backlogBytes() < budget.sharedBytes());
+    }
+
     @Test
     void tablesInMemoryLeaveNothingForRocksDb() {
         var budget = MemoryLimit.of(4 * GIB, StorageKind.MEMORY,

@@ -139,7 +139,7 @@ public final class FolderDisk implements Disk, AutoCloseable {
         long bytes = folder.toFile().getUsableSpace();
         // The result is also 0 if the folder does not exist.
         if (bytes == 0 && !Files.isDirectory(folder))
-            throw new NoSuchFileException(folder.toString(), null, "the folder is gone");
+            throw new NoSuchFileException(folder.toString(), null, "the directory is gone");
         return bytes;
     }
 

@@ -36,7 +36,7 @@ public final class Folders {
             var parent = path.getParent();
             if (parent != null) sync(parent);
         }
-        if (!Files.isDirectory(folder)) throw new IOException(folder + " is not a folder");
+        if (!Files.isDirectory(folder)) throw new IOException(folder + " is not a directory");
     }
 
     /// Returns the attributes with which a new file is created.

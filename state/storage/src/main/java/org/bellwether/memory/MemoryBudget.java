@@ -18,6 +18,8 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
     public static final long EMBEDDED_TABLES_BYTES = 160 * MIB;
     /// A command, a read or an entry may hold this much without asking the account.
     public static final long SMALL_WORK_BYTES = 8 * MIB;
+    /// The places in the row cache cannot address more.
+    public static final long ROW_CACHE_BYTES_MAX = 16 * 1024 * MIB;
     /// Classes, compiled code, threads, and buffers for the network.
     private static final long JVM_BYTES = 160 * MIB;
     /// The objects of an idle node, and small work.
@@ -121,7 +123,7 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
         long spare = Math.max(0, heapBytes - 512 * MIB);
         return Math.min(48 * MIB, heapBytes / 20) + (isEmbedded
                 ? Math.min(spare, tablesBytes - memtableBytes()) / 2
-                : spare / 8 * 7);
+                : Math.min(spare / 8 * 7, ROW_CACHE_BYTES_MAX - 48 * MIB));
     }
 
     public long memtableBytes() {

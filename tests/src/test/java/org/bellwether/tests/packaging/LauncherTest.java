@@ -86,6 +86,7 @@ class LauncherTest {
     /// The heap is fixed before the program can read its options.
     @ParameterizedTest
     @CsvSource({"--memory-limit 2g, 2, ROCKSDB", "--memory-limit 8192m, 8, ROCKSDB",
+            "--memory-limit 32g, 32, ROCKSDB", "--memory-limit 64g, 64, ROCKSDB",
             "--memory-limit=2g --storage memory, 2, MEMORY",
             "--config=FILE --memory-limit 3g, 3, MEMORY", "--config FILE, 2, MEMORY"})
     void heapFollowsTheMemoryLimit(String options, int gigabytes, StorageKind storage,

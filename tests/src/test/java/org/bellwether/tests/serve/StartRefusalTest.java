@@ -224,7 +224,7 @@ class StartRefusalTest {
         var good = Files.readString(active);
         Files.writeString(active, good.replace("version 1", "version 3"));
         var damaged = expectRefusal("'active'", "serve", "--dir", dir.toString());
-        assertTrue(damaged.contains("is damaged") && damaged.contains("`bell check`")
+        assertTrue(damaged.contains("is corrupt") && damaged.contains("`bell check`")
                 && damaged.contains("join again with an empty data directory"), damaged);
         Files.delete(active);
         Files.createDirectory(active);

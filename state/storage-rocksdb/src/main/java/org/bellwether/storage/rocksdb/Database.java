@@ -40,7 +40,7 @@ final class Database {
 
     /// A larger buffer goes to RocksDB as a [NativeBatch].
     private static final long HEAP_BATCH_BYTES_MAX = 24 << 20;
-    /// A buffer above this size and above half a memtable goes to RocksDB as a [FileBatch].
+    /// A buffer above this size and above two memtables goes to RocksDB as a [FileBatch].
     private static final long FILE_BATCH_BYTES_MIN = 8 << 20;
     private static final String FILE_BATCH = "commit.new";
     private static final byte[] NOTHING = {};
@@ -310,7 +310,7 @@ final class Database {
     ///
     /// @return false if a file does not suit these commits, or the disk lacks the space
     private boolean writeAsFile(CommitBuffer commits) {
-        if (commits.bytes() <= Math.max(FILE_BATCH_BYTES_MIN, config.memtableBytes() / 2)
+        if (commits.bytes() <= Math.max(FILE_BATCH_BYTES_MIN, 2 * config.memtableBytes())
                 || commits.replacesAll() || health.isInDoubt() || pace.lacksSpace())
             return false;
         try {

@@ -12,8 +12,8 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
-/// Writes a large buffer into a sorted file, which RocksDB then takes over. A batch and a memtable
-/// would each hold a copy of it, and the memtable would sort it again.
+/// Writes a large commit into a sorted file, which RocksDB then takes over. A batch and a memtable
+/// would each hold a copy of the whole commit.
 final class FileBatch implements Batch {
     private final SstFileWriter file;
 

@@ -8,7 +8,7 @@ import org.bellwether.memory.MemoryBudget;
 ///
 /// *How to share out memory.* A row in the row cache is read several times as fast as one in the block cache, so the
 /// heap that a node does not need otherwise is best spent there. A million keys of 16 bytes with values of 128 bytes
-/// take 220 MB there, and 180 MB in the block cache. The block cache should have at least 4 MB per million keys, for
+/// take 190 MB there, and 180 MB in the block cache. The block cache should have at least 4 MB per million keys, for
 /// their indexes and filters; with less, reads load these again. Larger memtables than the default do not help reads.
 ///
 /// @param rowBytes      cache for rows that were read or written recently; 0 for none

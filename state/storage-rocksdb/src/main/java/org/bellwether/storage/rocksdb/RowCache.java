@@ -27,10 +27,13 @@ final class RowCache {
     /// A full cache has at least so many chunks, so that one eviction takes a small part of it.
     private static final int CHUNKS_MIN = 32;
     private static final long MOVED_BYTES_MAX = 1 << 20;
-    /// Evicting this much takes some milliseconds.
-    private static final long SHRINK_STEP_BYTES = 16 << 20;
+    /// Evicting so many chunks takes some milliseconds.
+    private static final int SHRINK_STEP_CHUNKS = 48;
+    /// A longer row is cached only in free memory, because it would evict too many short ones in one turn.
+    private static final int EVICTING_BYTES_MAX = 1 << 20;
     /// If the node lacks more than this fraction of the cache, it cannot wait for such steps.
     private static final int DEFICIT_SHARE = 12;
+    private static final long DEFICIT_BYTES_MIN = 16 << 20;
     private static final int WARMED_BYTES_MAX = 2 * 1024;
     private static final int LINE_BYTES = 64;
 
@@ -93,8 +96,8 @@ final class RowCache {
     void put(Bytes key, Versioned row) {
         int slot = rows.find(key);
         int size = RowRecords.size(key, row);
-        // Such a row would evict most others.
-        if (size > chunkBytes || row.value().length() > bytesMax / 2) {
+        long longest = Math.max(Math.min(EVICTING_BYTES_MAX, bytesMax / 2), bytesMax - bytes());
+        if (size > chunkBytes || SharedRows.bytesOf(row) > longest) {
             remove(slot);
             isComplete = false;
             return;
@@ -153,14 +156,17 @@ final class RowCache {
     }
 
     private void evictFor(long moreBytes) {
-        while (bytes() + moreBytes > bytesMax && !chunks.isEmpty()) {
-            if (!sparse.isEmpty())
-                emptySparseChunk();
-            else if (chunks.size() > 1)
-                removeChunk(chunks.getFirst(), false);
-            else
-                clear();
-        }
+        while (bytes() + moreBytes > bytesMax && !chunks.isEmpty())
+            evictChunk();
+    }
+
+    private void evictChunk() {
+        if (!sparse.isEmpty())
+            emptySparseChunk();
+        else if (chunks.size() > 1)
+            removeChunk(chunks.getFirst(), false);
+        else
+            clear();
     }
 
     /// @param keepsUnused whether rows without a mark stay too
@@ -197,9 +203,10 @@ final class RowCache {
     /// large cache shrinks in steps.
     void limitTo(long bytes) {
         long wanted = Math.clamp(bytes, 0, ceilingBytes);
-        if (bytes() - wanted > Math.max(SHRINK_STEP_BYTES, ceilingBytes / DEFICIT_SHARE)) clear();
-        bytesMax = Math.max(wanted, bytes() - SHRINK_STEP_BYTES);
-        evictFor(0);
+        if (bytes() - wanted > Math.max(DEFICIT_BYTES_MIN, ceilingBytes / DEFICIT_SHARE)) clear();
+        for (int left = SHRINK_STEP_CHUNKS; left > 0 && bytes() > wanted; left--)
+            evictChunk();
+        bytesMax = Math.max(wanted, bytes());
     }
 
     /// Updates the cache after a commit. The rows of a large one would take too long to copy.

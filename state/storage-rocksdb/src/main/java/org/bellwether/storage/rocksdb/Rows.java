@@ -131,7 +131,7 @@ final class Rows {
             return new Versioned(Bytes.wrap(value), created, modified, version, end);
         } catch (BufferUnderflowException | IllegalArgumentException damaged) {
             throw new StorageDamagedException(
-                    "a value's row of " + (behind - at) + " bytes is damaged",
+                    "a value's row of " + (behind - at) + " bytes is corrupt",
                     damaged);
         }
     }
@@ -148,7 +148,7 @@ final class Rows {
             in.end("the metadata");
             return metadata;
         } catch (IllegalArgumentException damaged) {
-            throw new StorageDamagedException("the metadata is damaged", damaged);
+            throw new StorageDamagedException("the metadata is corrupt", damaged);
         }
     }
 

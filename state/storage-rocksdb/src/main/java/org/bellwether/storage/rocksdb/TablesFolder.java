@@ -99,7 +99,7 @@ final class TablesFolder implements AutoCloseable {
     }
 
     private StorageDamagedException damaged() {
-        return new StorageDamagedException("file '" + ACTIVE + "' in " + folder + " is damaged");
+        return new StorageDamagedException("file '" + ACTIVE + "' in " + folder + " is corrupt");
     }
 
     /// Whether the last line is the checksum of the lines above it. A format version without such a line is accepted.

@@ -127,7 +127,7 @@ class FolderTest {
                 good.replace("version 1", "version 0"), good.replace("version 1", "version 3"),
                 good.replace("version 1", "version 999999999999"))) {
             Files.writeString(active, bad);
-            assertRefused("is damaged");
+            assertRefused("is corrupt");
         }
         Files.writeString(active, good);
         assertGood();

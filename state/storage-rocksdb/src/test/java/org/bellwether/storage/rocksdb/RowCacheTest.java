@@ -223,14 +223,17 @@ class RowCacheTest {
     @Test
     void aLargeCacheShrinksInSteps_unlessTheNodeLacksMuch() {
         var cache = new RowCache(1L << 30);
-        var row = row(100_000, 1);
-        for (int i = 0; i < 3_000; i++)
-            cache.put(Bytes.utf8("k".repeat(1_000) + i), row);
+        var row = row(500, 1);
+        for (int i = 0; i < 200_000; i++)
+            cache.put(key(i), row);
         long full = cache.bytes();
 
         cache.limitTo(full - (60 << 20));
-        assertTrue(cache.bytes() < full && cache.bytes() > full - (60 << 20));
-        cache.limitTo(full / 4);
+        long shrunk = cache.bytes();
+        assertTrue(shrunk < full && shrunk > full - (8 << 20), shrunk + " of " + full);
+        cache.put(Bytes.utf8("long"), row(32 << 20, 1));
+        assertEquals(shrunk, cache.bytes(), "a long row evicts nothing");
+        cache.limitTo(full / 10);
         assertEquals(0, cache.bytes());
     }
 }
