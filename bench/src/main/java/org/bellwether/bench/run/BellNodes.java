@@ -17,7 +17,7 @@ final class BellNodes {
     private final Launcher launcher;
     private final Path bell;
     private final Path folder;
-    private final String memoryLimit;
+    private String memoryLimit;
     private final int http;
     private final int resp;
     private final int peer;
@@ -100,14 +100,22 @@ final class BellNodes {
         return program.process();
     }
 
-    /// Stops the last node, and returns the time from its next start until it serves.
-    Duration restartReplica() {
-        var old = processes.removeLast();
+    /// Stops a node, and returns the time from its next start until it serves.
+    Duration restart(int node) {
+        var old = processes.get(node);
         old.destroy();
         old.onExit().join();
         long began = System.nanoTime();
-        processes.add(start(2, List.of()));
+        processes.set(node, start(node, List.of()));
         return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    /// Restarts one node after the other with another memory limit.
+    ServerGroup restartAll(String limit) {
+        memoryLimit = limit;
+        for (int node = 0; node < 3; node++)
+            restart(node);
+        return transferTo(0);
     }
 
     /// Makes another node the leader, and returns the group that begins with it.

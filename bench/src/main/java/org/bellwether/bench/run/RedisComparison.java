@@ -57,7 +57,7 @@ final class RedisComparison {
         page.put("costs", costs(ours, redis));
         page.put("tls", besideOurs(secure, ours));
         page.put("ratis", besideOurs(ratis, ours));
-        page.putChart("rates.svg", chart("Rate of Bellwether, as a multiple of that of Redis",
+        page.putChart("rates.svg", chart("Throughput of Bellwether, as a multiple of that of Redis",
                 load -> turns.ratio(ours, redis, load, Turns.Sample::perSecond)));
         page.putChart("latency.svg", chart("p99 of Bellwether, as a multiple of that of Redis",
                 load -> turns.ratio(ours, redis, load, Turns.Sample::p99Millis)));

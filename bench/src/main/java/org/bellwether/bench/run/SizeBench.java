@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 /// Measures what many keys cost: two clusters take turns, one with many keys and one with few.
 final class SizeBench {
     private static final int MILLION = 1_000_000;
+    private static final String SMALL_LIMIT = "512m";
 
     private SizeBench() {}
 
@@ -29,6 +30,17 @@ final class SizeBench {
 
         var few = new BellNodes(launcher, options.home()).startAll("few keys");
         RedisLoads.fillKeys(few, 0, RedisLoads.KEYS);
+        var ratios = new ResultTable("`--memory-limit`", "`SET`", "`GET`");
+        ratios.add(compare(options, launcher, few, many, BellNodes.MEMORY_LIMIT));
+        page.put("restart", ResultTable.tenths(nodes.restart(2).toMillis() / 1e3));
+        ratios.add(compare(options, launcher, few, nodes.restartAll(SMALL_LIMIT), SMALL_LIMIT));
+        page.put("keys", ResultTable.whole(options.keys()));
+        page.put("size", ratios);
+    }
+
+    /// Returns a row with the throughput for many keys, as a multiple of that for few.
+    private static List<String> compare(RunOptions options, Launcher launcher, ServerGroup few,
+            ServerGroup many, String limit) throws IOException {
         var redis = new RedisLoads(launcher);
         Function<ServerGroup, Integer> keys = servers -> servers.equals(few)
                 ? RedisLoads.KEYS
@@ -43,11 +55,8 @@ final class SizeBench {
         turns.add(few, List.of(set, get));
         turns.add(many, List.of(set, get));
         turns.run();
-        page.put("keys", ResultTable.whole(options.keys()));
-        page.put("set",
-                ResultTable.hundredths(turns.ratio(many, few, set, Turns.Sample::perSecond)));
-        page.put("get",
+        return List.of(limit,
+                ResultTable.hundredths(turns.ratio(many, few, set, Turns.Sample::perSecond)),
                 ResultTable.hundredths(turns.ratio(many, few, get, Turns.Sample::perSecond)));
-        page.put("restart", ResultTable.tenths(nodes.restartReplica().toMillis() / 1e3));
     }
 }
