@@ -24,6 +24,7 @@ import org.bellwether.fields.OutcomeFields;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.OpenEntry;
+import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.storage.Stamp;
@@ -42,8 +43,6 @@ final class CoordinationRecorder {
     private String topic = "";
     private long millis = 1;
 
-    private CoordinationRecorder() {}
-
     /// @param args the name of the commit, and the directory of the recordings
     static void main(String[] args) throws IOException {
         var recorder = play();
@@ -61,6 +60,15 @@ final class CoordinationRecorder {
 
     List<Recording.Entry> answers() {
         return answers;
+    }
+
+    List<Recording.Entry> log() {
+        return leader.appended();
+    }
+
+    void upgrade(int version) {
+        millis++;
+        leader.appendMarker(Payload.upgrade(version, now()));
     }
 
     /// Returns the state machine of the replica, which has applied every entry.
@@ -90,8 +98,9 @@ final class CoordinationRecorder {
         }
     }
 
-    /// Reads all changes that a watch can still get.
+    /// Reads all changes that a watch can still get, if they are in the one history of version 5.
     void readHistory() {
+        if (state().version() > 5) return;
         var extent = ProgramParts.historyOf(state());
         for (long number = extent.firstPage(); number < extent.nextPage(); number++) {
             var page = ProgramParts.historyPage(state(), number);
@@ -102,9 +111,14 @@ final class CoordinationRecorder {
 
     /// Advances the clocks, and removes what is due.
     void pass(Duration time) {
-        millis += time.toMillis();
+        advanceClocks(time);
         append("tick",
                 entry -> entry.removeDue(leader.replica().expiredRows(now(), Limits.DUE_KEYS_MAX)));
+    }
+
+    /// The keys that expire meanwhile stay in the tables.
+    void advanceClocks(Duration time) {
+        millis += time.toMillis();
     }
 
     /// Evicts a key, unless it has changed since that revision.

@@ -33,10 +33,7 @@ import org.junit.jupiter.api.Test;
 /// version of the rules. `src/test/rules/README.md` says how a log is recorded.
 class RecordedLogTest {
     private static final int FIRST_RECORDED_VERSION = 4;
-    private static final int LAST_RELEASED_VERSION = RulesVersion.V5;
-    /// Those of version 6, which is recorded at its release.
-    private static final List<Class<?>> UNRELEASED_MUTATIONS = List.of(Mutation.KeepPop.class,
-            Mutation.ReleasePops.class, Mutation.RemoveExpired.class);
+    private static final int LAST_RELEASED_VERSION = RulesVersion.V6;
     private static final List<Recording> RECORDINGS = new ArrayList<>();
 
     @BeforeAll
@@ -102,7 +99,6 @@ class RecordedLogTest {
     void eachMutationOfTheRulesIsRecorded() {
         var missing = new TreeSet<String>();
         addKinds(Mutation.class, missing);
-        UNRELEASED_MUTATIONS.forEach(type -> missing.remove(type.getName()));
 
         RECORDINGS.stream().flatMap(recording -> recording.entries().stream())
                 .map(Recording.Entry::payload).filter(MutationPayload::isOne)

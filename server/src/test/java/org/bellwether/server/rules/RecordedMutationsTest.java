@@ -41,7 +41,7 @@ class RecordedMutationsTest {
         for (var entry : Recording.read("version-4").entries()) {
             var payload = ProgramParts.decode(entry.payload());
             if (Payload.isMarker(entry.payload())) {
-                leader.appendMarker();
+                leader.appendMarker(Payload.marker());
             } else if (payload.commands().isEmpty()) {
                 var tick = leader.open(payload.stamp());
                 tick.removeDue(payload.expiredKeys());

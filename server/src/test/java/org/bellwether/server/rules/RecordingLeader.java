@@ -18,7 +18,7 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 
-/// A leader under version 5 of the rules. It records each entry with its effects on a replica.
+/// A leader that begins under version 5 of the rules. It records each entry with its effects on a replica.
 final class RecordingLeader {
     /// Entries that the leader has executed and not applied.
     private static final int LAYERS = 3;
@@ -62,8 +62,8 @@ final class RecordingLeader {
         checkReplica(source);
     }
 
-    void appendMarker() {
-        appendWithLayer("marker", Payload.marker(), machine.layerOf(layers, Payload.marker()));
+    void appendMarker(byte[] marker) {
+        appendWithLayer("marker", marker, machine.layerOf(layers, marker));
         checkReplica("marker");
     }
 
