@@ -9,6 +9,8 @@ import java.util.Arrays;
 final class Chunks {
     /// Size of a normal chunk. A longer record gets a chunk of its own.
     static final int BYTES = 1 << 14;
+    /// So many removed chunks keep their arrays for reuse. No estimate of the memory counts them.
+    private static final int SPARE_MAX = 16;
     private static final byte[] NONE = {};
 
     private final int countMax;
@@ -98,7 +100,7 @@ final class Chunks {
     void remove(int number) {
         var bytes = chunks[number];
         if (isShared(number)) copiedBytes += bytes.length;
-        if (bytes.length == BYTES && !isShared(number))
+        if (bytes.length == BYTES && !isShared(number) && freeCount < SPARE_MAX)
             Arrays.fill(bytes, (byte) 0);
         else
             chunks[number] = NONE;

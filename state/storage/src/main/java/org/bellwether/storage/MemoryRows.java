@@ -82,6 +82,11 @@ final class MemoryRows {
         return records.heapBytes() + (long) index.size() * ROW_BYTES;
     }
 
+    /// Returns the memory that the index keeps for deleted rows.
+    long spareIndexBytes() {
+        return Math.max(0, index.heapBytes() - (long) index.size() * ROW_BYTES);
+    }
+
     /// Returns an upper bound for the memory that only frozen copies use.
     long frozenBytes() {
         return records.frozenBytes() + index.frozenBytes();

@@ -252,7 +252,7 @@ public final class MemoryStorage implements Storage {
     @Override
     public void drawOn(MemoryAccount account) {
         account.count(MemoryUse.DATA, this::bytes);
-        account.count(MemoryUse.STORAGE, this::transientBytes);
+        account.count(MemoryUse.STORAGE, () -> transientBytes() + rows.spareIndexBytes());
     }
 
     /// Returns the heap that views, a restore and a large commit take beside the tables.
