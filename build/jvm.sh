@@ -180,7 +180,7 @@ heap_flag() { # ARGUMENT …
     heap=$((limit - limit / 8 - 384))
     heap=$((heap > 20480 ? 20480 : heap))
     heap=$((heap < limit / 2 ? limit / 2 : heap))
-    if [ "$storage" = memory ]; then heap=$((limit - limit / 8 - 128)); fi
+    if [ "$storage" = memory ]; then heap=$((limit - limit / 8 - 112)); fi
     echo "-Xmx${heap}m"
   elif [ "$storage" = memory ]; then
     echo "-XX:MaxRAMPercentage=50"

@@ -9,6 +9,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.NodeId;
 import org.bellwether.log.LogStore;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
@@ -54,6 +55,8 @@ final class RaftDriver implements LogWriter.Owner {
     private final StateMaintenance maintenance;
     private final LeaderStrain strain;
     private final int appendsInFlightMax;
+    /// Of the entries in memory, while memory is short.
+    private final long backlogBytesMax;
     /// They arrived while too many entries waited to be applied.
     private final Deque<ReceivedAppend> postponed = new ArrayDeque<>();
     private boolean turnScheduled;
@@ -72,6 +75,7 @@ final class RaftDriver implements LogWriter.Owner {
         this.core = core;
         this.loop = loop;
         this.appendsInFlightMax = settings.limits().appendsInFlightMax();
+        this.backlogBytesMax = settings.limits().windowBytesMax() + MemoryBudget.SMALL_WORK_BYTES;
         this.heartbeat = settings.cluster().heartbeat();
         this.storage = storage;
         this.transport = transport;
@@ -208,11 +212,21 @@ final class RaftDriver implements LogWriter.Owner {
     void received(NodeId from, Message message) {
         boolean hasEntries = message instanceof Message.Append append
                 && !append.entries().isEmpty();
-        if (!hasEntries || postponed.isEmpty() && !applier.isBehind()) {
+        if (!hasEntries || postponed.isEmpty() && !isBehind()) {
             process(from, message);
         } else if (postponed.size() < appendsInFlightMax && context.memory().freeBytes() > 0) {
             postponed.addLast(new ReceivedAppend(from, message));
         }
+    }
+
+    /// A replica that catches up gets many appends before it has synced the first. They must leave room for
+    /// an entry that takes much memory to apply.
+    private boolean isBehind() {
+        if (applier.isBehind()) return true;
+        var memory = context.memory();
+        return storage.appliedIndex() < core.commitIndex()
+                && memory.freeBytes() < memory.budget().commandBytes()
+                && core.windowBytes() + applier.heapBytes() > backlogBytesMax;
     }
 
     private void process(NodeId from, Message message) {
@@ -235,7 +249,7 @@ final class RaftDriver implements LogWriter.Owner {
     }
 
     private void processPostponed() {
-        while (!postponed.isEmpty() && !applier.isBehind() && context.core() != null) {
+        while (!postponed.isEmpty() && !isBehind() && context.core() != null) {
             var next = postponed.removeFirst();
             process(next.from, next.append);
         }
@@ -247,6 +261,8 @@ final class RaftDriver implements LogWriter.Owner {
             handle(new Event.SpaceToLead(hasRoomToLead));
         }
         applier.onTick();
+        // The leader sends them again.
+        if (context.memory().freeBytes() < 0) postponed.clear();
         processPostponed();
         if (!strain.skipsTick(core)) handle(new Event.Tick());
     }

@@ -57,7 +57,7 @@ public final class MemoryLimit {
     /// Returns the heap for a limit. The function `heap_flag` in `build/jvm.sh` computes the same.
     public static long heapBytes(long limit, StorageKind kind) {
         long most = limit - limit / 8;
-        if (kind == StorageKind.MEMORY) return most - 128 * MIB;
+        if (kind == StorageKind.MEMORY) return most - 112 * MIB;
         // A row is read several times as fast from the heap as from RocksDB's cache.
         return Math.max(limit / 2,
                 Math.min(most - 384 * MIB, MemoryBudget.ROW_CACHE_BYTES_MAX / 4 * 5));

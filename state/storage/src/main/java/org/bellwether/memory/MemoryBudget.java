@@ -24,6 +24,10 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
     private static final long JVM_BYTES = 160 * MIB;
     /// The objects of an idle node, and small work.
     public static final long BASE_BYTES = 24 * MIB;
+    /// By this much a committed entry may exceed the budget of a replica that has clients too, …
+    private static final long OVERDRAFT_BYTES = 64 * MIB;
+    /// … if that leaves this much for the data and the largest requests.
+    private static final long LARGEST_WORK_BYTES = 256 * MIB;
 
     /// Returns the budget with the heap of this process, whose size is fixed when the JVM starts.
     public static MemoryBudget ofProcess() {
@@ -41,9 +45,12 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
                 tablesBytes, true);
     }
 
-    /// The heap for all uses together. The garbage collector needs the rest to work in.
+    /// The heap for all uses together. The garbage collector needs the rest to work in, and committed
+    /// entries take from it if they must.
     public long sharedBytes() {
-        return Math.max(heapBytes / 2, heapBytes - heapBytes / 8 - BASE_BYTES);
+        long usual = Math.max(heapBytes / 2, heapBytes - heapBytes / 8 - BASE_BYTES);
+        return Math.min(usual,
+                Math.max(LARGEST_WORK_BYTES, heapBytes - OVERDRAFT_BYTES - BASE_BYTES));
     }
 
     /// Tables in memory, until they accept only deletes.
