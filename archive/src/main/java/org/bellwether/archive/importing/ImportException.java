@@ -58,7 +58,7 @@ public final class ImportException extends RuntimeException {
     public static ImportException replaced(String note) {
         return new ImportException(Kind.REPLACED, note.isEmpty()
                 ? "another process has ended the import"
-                : "another process has taken the import over");
+                : "another process has taken the import over, such as `bell import finish`; see its output");
     }
 
     /// Returns this failure for a command that has written to the cluster.

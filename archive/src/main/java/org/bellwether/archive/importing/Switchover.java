@@ -57,7 +57,7 @@ final class Switchover implements AutoCloseable {
             compareRest();
             var howToUndo = fence.refuseWrites();
             run.reporter.say("the source now refuses writes; `" + howToUndo + "` there undoes that."
-                    + " Should this command end early, `bell import cancel` completes the switch");
+                    + " If this command is interrupted now, `bell import cancel` makes the cluster writable");
             endImport();
             run.reporter.say(
                     "both sides are equal. The source was paused for %.2f s"

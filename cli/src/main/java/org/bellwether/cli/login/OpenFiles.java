@@ -16,7 +16,8 @@ final class OpenFiles {
 
     private OpenFiles() {}
 
-    /// Returns nothing if the process belongs to another user, or has exited.
+    /// Returns nothing if the process belongs to another user, or has exited. The same if it is in another
+    /// network namespace, where its addresses mean other sockets.
     static List<Path> of(long pid) {
         try {
             return Files.isDirectory(Path.of("/proc/self/fd")) ? fromProc(pid) : fromLsof(pid);
@@ -27,6 +28,10 @@ final class OpenFiles {
 
     private static List<Path> fromProc(long pid) throws IOException {
         var files = new ArrayList<Path>();
+        var network = Path.of("ns", "net");
+        if (!Files.isSameFile(Path.of("/proc/self").resolve(network),
+                Path.of("/proc", Long.toString(pid)).resolve(network)))
+            return files;
         try (var descriptors = Files
                 .newDirectoryStream(Path.of("/proc", Long.toString(pid), "fd"))) {
             descriptors.forEach(descriptor -> files.add(target(descriptor)));
