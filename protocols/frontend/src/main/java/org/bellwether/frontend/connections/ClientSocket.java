@@ -3,6 +3,7 @@ package org.bellwether.frontend.connections;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
+import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.AttributeKey;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -19,6 +20,8 @@ public final class ClientSocket {
             "socket");
     /// The socket reads no more while the connection has yet to get this many buffers.
     private static final int RELAYED_BUFFERS_MAX = 2;
+    /// The `tcpi_state` of Linux after a reset.
+    private static final int TCP_CLOSE = 7;
 
     private final Channel channel;
     private final EventLoop loop;
@@ -78,6 +81,16 @@ public final class ClientSocket {
         }
     }
 
+    /// With `io_uring`, Netty 4.2.21 misses a reset that follows unread bytes, until the next write.
+    void closeIfReset() {
+        if (!(channel instanceof IoUringSocketChannel socket)) return;
+        onSocketLoop(() -> {
+            if (socket.isOpen() && socket.tcpInfo().state() == TCP_CLOSE) {
+                var _ = socket.close();
+            }
+        });
+    }
+
     /// Called on the socket's loop. A socket pauses only here, between two reads, so that no read is cancelled.
     void onBufferSent() {
         if (relayedBuffers.incrementAndGet() >= RELAYED_BUFFERS_MAX || !isReading)
@@ -90,11 +103,15 @@ public final class ClientSocket {
     }
 
     private void resume() {
+        onSocketLoop(() -> {
+            if (isReading && relayedBuffers.get() < RELAYED_BUFFERS_MAX)
+                channel.config().setAutoRead(true);
+        });
+    }
+
+    private void onSocketLoop(Runnable task) {
         try {
-            channel.eventLoop().execute(() -> {
-                if (isReading && relayedBuffers.get() < RELAYED_BUFFERS_MAX)
-                    channel.config().setAutoRead(true);
-            });
+            channel.eventLoop().execute(task);
         } catch (RejectedExecutionException ended) {
             // The loop has closed its sockets.
         }

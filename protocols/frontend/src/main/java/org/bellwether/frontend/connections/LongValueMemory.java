@@ -107,13 +107,16 @@ final class LongValueMemory {
             var next = waiting.removeFirst();
             grant(next);
             next.resume();
+            next.closeIfReset();
         }
     }
 
     /// Called from time to time while a reservation waits.
     void evictOverdue(long nowNanos) {
-        for (var each : List.copyOf(granted))
+        for (var each : List.copyOf(granted)) {
             if (nowNanos - each.grantedNanos > (each.isInStore ? IN_STORE_MAX : HELD_MAX).toNanos())
                 each.evict();
+            else if (!each.isInStore) each.closeIfReset();
+        }
     }
 }

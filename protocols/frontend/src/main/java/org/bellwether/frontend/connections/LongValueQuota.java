@@ -144,6 +144,10 @@ public final class LongValueQuota {
             if (waiting != null) waiting.run();
         }
 
+        void closeIfReset() {
+            ClientSocket.of(connection.channel()).closeIfReset();
+        }
+
         void evict() {
             if (closed)
                 release();

@@ -3,12 +3,23 @@ package org.bellwether.frontend.connections;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.frontend.loop.EventLoops;
 import org.junit.jupiter.api.Test;
 
 class LongValueQuotaTest {
@@ -16,8 +27,16 @@ class LongValueQuotaTest {
     private final List<String> granted = new ArrayList<>();
 
     private final class Connection implements ClientConnection {
-        final Channel channel = new EmbeddedChannel();
+        final Channel channel;
         final LongValueQuota quota = new LongValueQuota(memory, this);
+
+        Connection() {
+            this(new EmbeddedChannel());
+        }
+
+        Connection(Channel channel) {
+            this.channel = channel;
+        }
 
         boolean reserve(String name, long bytes) {
             return quota.newReservation().reserve(bytes, () -> granted.add(name));
@@ -68,6 +87,66 @@ class LongValueQuotaTest {
         assertEquals(600, memory.longValues().promisedBytes());
         gone.quota.releaseAfterReply(write);
         assertEquals(List.of("next"), granted);
+    }
+
+    @Test
+    void aClientThatResetsItsConnectionWhileItWaitsKeepsNobodyWaiting() throws Exception {
+        assumeTrue(EventLoops.Kind.IO_URING.isAvailable(), "needs io_uring");
+        var first = new Connection();
+        assertTrue(first.reserve("first", 600));
+        var reads = new Semaphore(0);
+        var next = new CompletableFuture<Void>();
+        try (var loops = EventLoops.open("reset", 1, EventLoops.Kind.IO_URING)) {
+            var port = new ServerBootstrap().group(loops.next())
+                    .channelFactory(loops.serverChannels()).childHandler(new Upload(reads))
+                    .bind(InetAddress.getLoopbackAddress(), 0).sync().channel();
+            try (var client = new Socket()) {
+                client.connect(port.localAddress());
+                client.getOutputStream().write(1);
+                reads.acquire();
+                client.getOutputStream().write(2);
+                client.setSoLinger(true, 0);
+            }
+            // The reset makes Netty read the last byte, although the connection has paused.
+            reads.acquire();
+            loops.next().execute(() -> {
+                new Connection().quota.newReservation().reserve(600, () -> next.complete(null));
+                first.quota.close();
+            });
+            next.get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    /// Reads only while it has its memory.
+    private final class Upload extends ChannelInboundHandlerAdapter {
+        private final Semaphore reads;
+        private Connection connection;
+
+        Upload(Semaphore reads) {
+            this.reads = reads;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+            ReferenceCountUtil.release(bytes);
+            if (connection == null) {
+                connection = new Connection(ctx.channel());
+                var config = ctx.channel().config();
+                config.setAutoRead(connection.quota.newReservation().reserve(600,
+                        () -> config.setAutoRead(true)));
+            }
+            reads.release();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable reset) {
+            var _ = ctx.close();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            connection.quota.close();
+        }
     }
 
     @Test

@@ -98,7 +98,8 @@ public final class EventLog {
             add(Kind.NODE_MOVED, now.id(), at, isNew,
                     now.name() + " is " + describe(now.placement()));
         if (!old.http().equals(now.http()) || !old.peer().equals(now.peer())) {
-            add(Kind.NODE_MOVED, now.id(), at, isNew, now.name() + " has moved, and is reached at " + addresses(now));
+            add(Kind.NODE_MOVED, now.id(), at, isNew,
+                    now.name() + " has moved, and is reached at " + addresses(now));
         }
     }
 
