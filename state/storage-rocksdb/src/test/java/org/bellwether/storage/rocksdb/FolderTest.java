@@ -94,7 +94,7 @@ class FolderTest {
         var refused = assertThrows(StorageException.class, this::open);
         assertTrue(String.valueOf(refused.getMessage()).contains(why), refused::toString);
         // Only damage that cannot be repaired is reported as damage.
-        assertEquals(why.contains("damaged") || why.contains("no file") || why.contains("missing"),
+        assertEquals(why.contains("corrupt") || why.contains("no file") || why.contains("missing"),
                 refused instanceof StorageDamagedException, refused::toString);
     }
 

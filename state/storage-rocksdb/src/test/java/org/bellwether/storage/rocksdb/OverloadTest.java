@@ -250,6 +250,9 @@ class OverloadTest {
         try (var storage = RocksStorage.open(temp.resolve("tables"), hasty)) {
             TestCommits.commit(storage, put(1, 10), 1, new Revision(1));
             BatchReplay.flush(storage);
+        }
+        // The cache of new tables has every row, and would answer the reads itself.
+        try (var storage = RocksStorage.open(temp.resolve("tables"), hasty)) {
             var absent = Bytes.utf8("absent");
             for (int i = 0; i < 3; i++)
                 assertNull(storage.get(absent));
