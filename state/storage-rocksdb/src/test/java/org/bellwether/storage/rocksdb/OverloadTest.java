@@ -255,7 +255,7 @@ class OverloadTest {
         try (var storage = RocksStorage.open(temp.resolve("tables"), hasty)) {
             var absent = Bytes.utf8("absent");
             for (int i = 0; i < 3; i++)
-                assertNull(storage.get(absent));
+                assertNull(storage.get(Bytes.utf8("absent " + i)));
             assertTrue(storage.isSlow());
             await(() -> {
                 var there = new CompletableFuture<Boolean>();
