@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
@@ -16,6 +17,7 @@ import org.bellwether.api.Revision;
 /// length is checked against the remaining bytes before memory is allocated.
 public final class FieldReader {
     private final ByteBuffer in;
+    private IntConsumer beforeList = _ -> {};
 
     public FieldReader(byte[] in) {
         this(ByteBuffer.wrap(in));
@@ -24,6 +26,12 @@ public final class FieldReader {
     /// @param in big-endian; read from its position to its limit
     public FieldReader(ByteBuffer in) {
         this.in = in;
+    }
+
+    /// @param listener gets the length of each list before its elements are read, and may throw
+    public FieldReader beforeEachList(IntConsumer listener) {
+        beforeList = listener;
+        return this;
     }
 
     public int u8() {
@@ -72,6 +80,7 @@ public final class FieldReader {
     /// @param bytesEach minimum size of an element, to check whether so many can follow
     public <T> List<T> list(int bytesEach, String what, Supplier<T> read) {
         int count = count(bytesEach, what);
+        beforeList.accept(count);
         var all = new ArrayList<T>(count);
         for (int i = 0; i < count; i++)
             all.add(read.get());

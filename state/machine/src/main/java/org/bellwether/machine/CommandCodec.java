@@ -317,7 +317,7 @@ public final class CommandCodec {
         return decode(new FieldReader(encoded), calls);
     }
 
-    static Command decode(FieldReader from, CallTable calls) {
+    public static Command decode(FieldReader from, CallTable calls) {
         int code = from.u8();
         var command = code == ONCE
                 ? new Once(from.bytes(), read(from.u8(), from, calls))

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.frontend.loop.EventLoops;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LongValueQuotaTest {
@@ -120,7 +121,7 @@ class LongValueQuotaTest {
     /// Reads only while it has its memory.
     private final class Upload extends ChannelInboundHandlerAdapter {
         private final Semaphore reads;
-        private Connection connection;
+        private @Nullable Connection connection;
 
         Upload(Semaphore reads) {
             this.reads = reads;
@@ -145,7 +146,7 @@ class LongValueQuotaTest {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            connection.quota.close();
+            if (connection != null) connection.quota.close();
         }
     }
 

@@ -1,11 +1,13 @@
 package org.bellwether.node.requests;
 
 import java.util.Objects;
+import java.util.function.IntConsumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
+import org.bellwether.fields.FieldReader;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.request.RequestDescription;
@@ -99,13 +101,15 @@ public final class Write {
         }
     }
 
-    /// Whether [#decode] makes new objects.
-    public boolean needsDecoding() {
-        return decoded == null;
-    }
-
     public Command decode(CallTable table) {
         return decoded == null ? CommandCodec.decode(encoded(), table) : decoded;
+    }
+
+    /// @param beforeList see [FieldReader#beforeEachList]
+    public Command decode(CallTable table, IntConsumer beforeList) {
+        return decoded == null
+                ? CommandCodec.decode(new FieldReader(encoded()).beforeEachList(beforeList), table)
+                : decoded;
     }
 
     /// Returns the command as messages contain it.

@@ -19,7 +19,6 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.Write;
 import org.bellwether.node.state.LongWork;
-import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.View;
@@ -29,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class OffLoopWrite implements WriteHost {
     /// The objects of one key or argument in a decoded command.
     private static final int PART_OBJECT_BYTES = 96;
-    /// The least that one of them takes in an encoded command.
-    private static final int PART_BYTES_MIN = 8;
 
     final PendingWrite write;
     final MemoryClaim memory;
@@ -74,15 +71,14 @@ final class OffLoopWrite implements WriteHost {
     }
 
     private Outcome perform(Function<Command, Outcome> entry, CallTable calls, Limits limits) {
-        // Decoding cannot stop halfway, so the worst case must fit.
-        holdDecoded(Math.min(write.command.bytes / PART_BYTES_MIN, limits.batchCommandsMax()));
+        if (write.command.isUndecoded) holdDecoded(write.command.bytes);
         Command command;
         try {
-            command = write.command.decode(calls);
+            command = write.command.decode(calls,
+                    parts -> holdDecoded((long) PART_OBJECT_BYTES * parts));
         } catch (IllegalArgumentException malformed) {
             return new Outcome.Refused(Write.notACommand(malformed));
         }
-        holdDecoded(RequestDescription.partCount(command));
         if (!write.command.isUndecoded) return entry.apply(command);
         int needed = RulesVersion.neededBy(command);
         int version = thread.metadata().version();
@@ -93,9 +89,8 @@ final class OffLoopWrite implements WriteHost {
     }
 
     /// @throws TurnOverException if the node lacks the memory
-    private void holdDecoded(long parts) {
-        if (!write.command.needsDecoding()) return;
-        decodedBytes = write.command.bytes + PART_OBJECT_BYTES * parts;
+    private void holdDecoded(long moreBytes) {
+        decodedBytes += moreBytes;
         if (!memory.tryHold(decodedBytes)) throw new TurnOverException();
     }
 
