@@ -103,6 +103,13 @@ class SimulationTest {
         assertTrue(report.isClean(), report::describe);
     }
 
+    /// In this run, a preferred node's requests to lead time out in its own queue, behind the writes of clients.
+    @Test
+    void aBusyPreferredNodeTakesOver() {
+        var report = Simulation.run(1_943);
+        assertTrue(report.isClean(), report::describe);
+    }
+
     @Test
     @Tag("long")
     void zonesSurviveLostDisksAndPartitions() {

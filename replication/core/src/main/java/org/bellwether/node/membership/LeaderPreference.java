@@ -64,9 +64,8 @@ public final class LeaderPreference {
 
     private void answered(Outcome outcome) {
         isAsking = false;
-        // A request that a full queue rejects has paused nothing, so the next heartbeat repeats it.
-        if (outcome instanceof Outcome.Overloaded(var cause, var _) && cause == Outcome.Busy.FULL)
-            return;
+        // A request that did not get through the queues has paused nothing, so the next heartbeat repeats it.
+        if (outcome instanceof Outcome.Overloaded) return;
         heartbeats = 0;
         waitHeartbeats = Math.min(2 * waitHeartbeats, WAIT_HEARTBEATS_MAX);
     }
