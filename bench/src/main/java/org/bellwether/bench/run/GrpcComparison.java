@@ -40,7 +40,7 @@ final class GrpcComparison {
         turns.add(etcd, loads);
         turns.run();
         var table = new ResultTable("load", "Bellwether /s", "etcd /s", "ratio", "p99, ms", "etcd",
-                "processor, µs", "etcd");
+                "CPU, µs", "etcd");
         for (var load : loads) {
             table.add(load.name(),
                     ResultTable.whole(turns.figure(ours, load, Turns.Sample::perSecond)),
