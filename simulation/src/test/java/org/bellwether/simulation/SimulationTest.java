@@ -103,6 +103,14 @@ class SimulationTest {
         assertTrue(report.isClean(), report::describe);
     }
 
+    /// In this run, a replica forwards writes between the upgrade from version 4 and the leader's last
+    /// entries without receipts, and then the leader fails.
+    @Test
+    void aFailoverRightAfterAnUpgradeLosesNoOutcome() {
+        var report = Simulation.run(2_706);
+        assertTrue(report.isClean(), report::describe);
+    }
+
     /// In this run, a preferred node's requests to lead time out in its own queue, behind the writes of clients.
     @Test
     void aBusyPreferredNodeTakesOver() {

@@ -193,10 +193,10 @@ public final class SentRequests {
         return forward.id < lastRunId ? forward.callers.size() : 0;
     }
 
-    /// This node has passed entries without seeing receipts for their writes.
-    public void missedReceipts(Cause cause) {
+    /// A snapshot has replaced entries whose receipts this node has not seen.
+    public void missedReceipts() {
         forEach(request -> {
-            if (request.blindness == null) goBlind(request, cause);
+            if (request.blindness == null) goBlind(request, Cause.SNAPSHOT);
         });
     }
 

@@ -112,7 +112,7 @@ public final class Inbox {
         return writes;
     }
 
-    boolean contains(Predicate<PendingWrite> which) {
+    public boolean contains(Predicate<PendingWrite> which) {
         return writes.stream().anyMatch(which);
     }
 

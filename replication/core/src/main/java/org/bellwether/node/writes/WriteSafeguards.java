@@ -5,7 +5,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.requests.SentRequests;
-import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;
@@ -49,7 +48,7 @@ public class WriteSafeguards {
 
     /// A snapshot has no receipts, so their absence proves nothing.
     public void snapshotInstalled(SentRequests sent) {
-        sent.missedReceipts(UnknownOutcomes.Cause.SNAPSHOT);
+        sent.missedReceipts();
     }
 
     /// Proves that this node still led after it executed writes that have changed nothing.

@@ -473,9 +473,6 @@ public final class Writes {
     public void applied(Position at, List<Outcome> outcomes) {
         var core = context.core();
         if (executor != null && core != null) executor.applied(core, at.index());
-        // A leader makes entries of the legacy rules until it has applied the upgrade itself.
-        if (!outcomes.isEmpty() && machine.version() >= RulesVersion.V6)
-            sent.missedReceipts(UnknownOutcomes.Cause.NO_RECEIPT);
         unchanged.applying(at);
         appended.applied(at, outcomes);
     }
