@@ -1,5 +1,11 @@
 package org.bellwether.tests.harness;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -81,7 +87,7 @@ public enum KillPoint {
             "the tables are about to be saved"),
 
     COMMITS_NOT_IN_ROCKSDB(Scenario.COMPACTION, Role.FOLLOWER, "storage.rocksdb.Database.write",
-            "storage.rocksdb.Database.drain",
+            "storage.rocksdb.Database.writeAsBatch",
             "commits that clients have read are about to be written to RocksDB"),
 
     TABLES_SYNCED_NOT_ACTIVE(Scenario.COMPACTION, Role.FOLLOWER,
@@ -219,19 +225,24 @@ public enum KillPoint {
                 + " correct KillPoint." + this;
     }
 
-    /// Whether the program has methods of these names.
+    /// Whether the program has the method, and the caller calls one of that name itself.
     public boolean isInTheProgram() {
-        return has(type, method) && (caller.isEmpty() || has(
-                caller.substring(0, caller.lastIndexOf('.')), methodOf(caller)));
+        if (methodsNamed(type, method).findAny().isEmpty()) return false;
+        return caller.isEmpty()
+                || methodsNamed(caller.substring(0, caller.lastIndexOf('.')), methodOf(caller))
+                        .flatMap(each -> each.code().stream()).flatMap(CodeModel::elementStream)
+                        .anyMatch(each -> each instanceof InvokeInstruction call
+                                && call.name().equalsString(method));
     }
 
-    private static boolean has(String type, String method) {
-        try {
-            var loaded = Class.forName(type, false, KillPoint.class.getClassLoader());
-            return Stream.of(loaded.getDeclaredMethods())
-                    .anyMatch(each -> each.getName().equals(method));
-        } catch (ClassNotFoundException gone) {
-            return false;
+    private static Stream<MethodModel> methodsNamed(String type, String name) {
+        try (var file = KillPoint.class
+                .getResourceAsStream("/" + type.replace('.', '/') + ".class")) {
+            if (file == null) return Stream.empty();
+            return ClassFile.of().parse(file.readAllBytes()).methods().stream()
+                    .filter(each -> each.methodName().equalsString(name));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
         }
     }
 }
