@@ -68,7 +68,6 @@ public final class RehearseCommand implements Runnable {
                     throw new IllegalStateException("a node stopped", why);
                 }));
             runClients(nodes);
-            CompilerPriority.lower();
         } catch (StartException | IOException failed) {
             throw new Failure(Exit.UNAVAILABLE, "no rehearsal: " + failed.getMessage());
         } finally {

@@ -278,7 +278,6 @@ public final class ServeCommand implements Runnable {
         } else if (isNew) {
             createCluster(config);
         }
-        Thread.ofPlatform().daemon().name("compiler-priority").start(CompilerPriority::lower);
         var server = Server.start(config, why -> {
             if (rejoining.idleAfter(why, log)) return;
             owner.close();
