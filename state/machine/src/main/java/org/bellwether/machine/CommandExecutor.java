@@ -38,6 +38,7 @@ import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
 /// Executes single commands on the rows of one entry. Each sees the changes of the previous ones.
@@ -305,7 +306,9 @@ public final class CommandExecutor {
 
     /// Checks all conditions against the state before the batch, and then makes all changes at one revision.
     private Outcome performBatch(int database, List<Command.Single> commands) {
-        for (var command : commands) {
+        for (int i = 0; i < commands.size(); i++) {
+            if (i % RowReader.PREFETCH_MAX == 0) prefetch(database, commands, i);
+            var command = commands.get(i);
             var refusal = refusal(command.condition(), false,
                     keyspace.stored(database, command.key()));
             if (refusal != null) return refusal;
@@ -318,6 +321,14 @@ public final class CommandExecutor {
             results.add(command.result(keyspace.shown(current)));
         }
         return applied(new Result.Batch(results), changed);
+    }
+
+    private void prefetch(int database, List<Command.Single> commands, int from) {
+        if (database != 0) return;
+        var named = new ArrayList<Bytes>(RowReader.PREFETCH_MAX);
+        for (int i = from; i < commands.size() && named.size() < RowReader.PREFETCH_MAX; i++)
+            named.add(commands.get(i).key());
+        keyspace.prefetch(named);
     }
 
     private boolean change(int database, Command.Single command, @Nullable Versioned current) {

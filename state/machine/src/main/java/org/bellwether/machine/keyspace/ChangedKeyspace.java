@@ -56,7 +56,19 @@ public final class ChangedKeyspace implements Keyspace {
     }
 
     /// A key of a database.
-    public record Location(int database, Bytes key) {}
+    public record Location(int database, Bytes key) {
+        // The generated methods go through method handles, which are slow until they are compiled.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Location that && database == that.database
+                    && key.equals(that.key);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * database + key.hashCode();
+        }
+    }
 
     /// Creates the keys for an entry with commands. Those have the effect of version 4 under all
     /// later rules.
@@ -116,10 +128,20 @@ public final class ChangedKeyspace implements Keyspace {
     }
 
     @Override
+    public @Nullable Versioned blockRow(long id) {
+        return rows.getBlock(id);
+    }
+
+    @Override
     public @Nullable Versioned stored(int database, Bytes key) {
         if (database != 0 && !catalog().hasSpaces()) return null;
         var row = rows.get(catalog().rowKey(database, key));
         return row == null || hasExpired(row) ? null : row;
+    }
+
+    /// See [RowReader#prefetch].
+    public void prefetch(List<Bytes> rowKeys) {
+        rows.prefetch(rowKeys);
     }
 
     /// Whether something was read that is absent only by the time of this entry. Then the log needs

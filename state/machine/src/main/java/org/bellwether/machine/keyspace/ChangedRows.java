@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -36,12 +35,17 @@ final class ChangedRows {
     private static final int KEEPING_ROWS_MAX = 1024;
     /// Memory of a changed row beside its bytes.
     private static final int ROW_OBJECT_BYTES = 256;
+    private static final int RECENT_BLOCKS = 256;
+    private static final @Nullable Row[] NO_BLOCKS = {};
 
     private final RowReader storage;
     /// In the order of their first change.
     private final Map<Bytes, Row> rows;
     /// The row that was read last, because a command reads the same row several times.
     private @Nullable Row lastRow;
+    /// By the lowest bits of their IDs. The commands of an entry pass through the same upper blocks
+    /// of a tree, and find them here without a key or a lookup in the tables.
+    private @Nullable Row[] recentBlocks = NO_BLOCKS;
     /// Whether all rows in the storage were deleted by this entry.
     private boolean cleared;
     /// The checksum of the tables without the forgotten values.
@@ -74,6 +78,9 @@ final class ChangedRows {
         Versioned now;
         /// The number of resets when this row was added to the changed blocks.
         int countedAt = -1;
+        boolean isChanged;
+        /// Only for a recent block.
+        long blockId;
 
         Row(Bytes key, @Nullable Versioned before) {
             this.key = key;
@@ -113,9 +120,17 @@ final class ChangedRows {
         return row(key).now;
     }
 
+    void prefetch(List<Bytes> keys) {
+        storage.prefetch(keys);
+    }
+
     /// @param after null to delete the row
     void put(Bytes key, @Nullable Versioned after) {
-        var row = row(key);
+        put(row(key), after);
+    }
+
+    private void put(Row row, @Nullable Versioned after) {
+        var key = row.key;
         int added = (after == null ? 0 : 1) - (row.now == null ? 0 : 1);
         count += added;
         if (added != 0 && catalog.hasSpaces()) {
@@ -124,7 +139,9 @@ final class ChangedRows {
         }
         if (after != null) touchedBytes += after.value().length();
         writes++;
-        boolean isNew = rows.put(row.key, row) == null;
+        boolean isNew = !row.isChanged;
+        if (isNew) rows.put(key, row);
+        row.isChanged = true;
         changedBytes += length(after) + (isNew ? key.length() : -length(row.now));
         heapBytes += HeapSizes.ofArray(length(after))
                 + (isNew ? key.length() : -HeapSizes.ofArray(length(row.now)));
@@ -192,10 +209,34 @@ final class ChangedRows {
         putOwn(key, value);
     }
 
+    @Nullable
+    Versioned getBlock(long id) {
+        return blockRow(id).now;
+    }
+
+    private Row blockRow(long id) {
+        var row = recentBlocks.length == 0 ? null : recentBlocks[slotOf(id)];
+        return row != null && row.blockId == id ? row : asRecent(id, row(RowKeys.ofBlock(id)));
+    }
+
+    private Row asRecent(long id, Row row) {
+        if (recentBlocks.length == 0) recentBlocks = new Row[RECENT_BLOCKS];
+        row.blockId = id;
+        // A long block would hold memory that nothing counts.
+        recentBlocks[slotOf(id)] = length(row.now) <= Tree.BLOCK_BYTES_MAX ? row : null;
+        return row;
+    }
+
+    private static int slotOf(long id) {
+        return (int) id & RECENT_BLOCKS - 1;
+    }
+
     /// @param bytes null to delete the block
     void putBlock(long id, byte @Nullable [] bytes) {
-        put(RowKeys.ofBlock(id), bytes == null ? null : ownRow(Bytes.wrap(bytes), Versioned.NEVER));
-        var row = Objects.requireNonNull(lastRow);
+        var row = blockRow(id);
+        // The last row may be another object for this block.
+        if (lastRow != null && !row.isChanged && lastRow.key.equals(row.key)) lastRow = row;
+        put(row, bytes == null ? null : ownRow(Bytes.wrap(bytes), Versioned.NEVER));
         if (bytes == null || row.countedAt == resets) return;
         row.countedAt = resets;
         changedBlockBytes += bytes.length;
@@ -212,7 +253,7 @@ final class ChangedRows {
 
     /// Adds a block with a new ID, which needs no lookup.
     void addBlock(long id, byte[] bytes) {
-        lastRow = new Row(RowKeys.ofBlock(id), null);
+        asRecent(id, new Row(RowKeys.ofBlock(id), null));
         putBlock(id, bytes);
         addedBlocks += Math.ceilDiv(bytes.length, Tree.BLOCK_BYTES_MAX);
     }
@@ -255,6 +296,7 @@ final class ChangedRows {
         sum = new TableChecksum.Sum();
         rows.clear();
         lastRow = null;
+        recentBlocks = NO_BLOCKS;
         count = 0;
         catalog = catalog.cleared();
         isCatalogChanged = false;

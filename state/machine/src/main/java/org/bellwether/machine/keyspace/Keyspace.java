@@ -79,9 +79,13 @@ public interface Keyspace {
         return row.value();
     }
 
+    default @Nullable Versioned blockRow(long id) {
+        return row(RowKeys.ofBlock(id));
+    }
+
     /// Returns the bytes of a block, or of a row of [Garbage].
     default byte[] block(long id) {
-        var row = row(RowKeys.ofBlock(id));
+        var row = blockRow(id);
         if (row == null)
             throw new StorageDamagedException("block " + id + " of a collection is missing");
         return row.value().array();

@@ -36,6 +36,8 @@ public final class RowKeys {
     private static final byte QUEUE = 'q';
     private static final byte QUEUE_NAME = 'n';
 
+    private static final byte[] BLOCK_ZERO = begin(BLOCK, Long.BYTES).array();
+
     public static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
 
     static final Bytes HISTORIES = Bytes.wrap(begin(HISTORY_STATE, 0).array());
@@ -85,7 +87,10 @@ public final class RowKeys {
     }
 
     static Bytes ofBlock(long id) {
-        return Bytes.wrap(begin(BLOCK, Long.BYTES).putLong(id).array());
+        var key = BLOCK_ZERO.clone();
+        for (int i = 0; i < Long.BYTES; i++)
+            key[KIND_AT + Long.BYTES - i] = (byte) (id >>> Byte.SIZE * i);
+        return Bytes.wrap(key);
     }
 
     static Bytes ofEntryPiece(int number) {

@@ -1,10 +1,7 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.BlockStore;
 import org.bellwether.machine.tree.Tree;
@@ -31,13 +28,12 @@ public final class StagedBlocks implements BlockStore {
     private final Work work;
     private final long changedBytesMax;
     private final long firstNewId;
-    private final Map<Long, Block> known = new HashMap<>();
-    /// Null for a removed block.
-    private final Map<Long, @Nullable Block> changed = new LinkedHashMap<>();
+    private final BlockTable used = new BlockTable();
     private final List<Long> discarded = new ArrayList<>(0);
     private long nextId;
     private long knownBytes;
     private long changedBytes;
+    private int changedCount;
 
     /// Creates blocks without a limit for their changes.
     public StagedBlocks(Keyspace keyspace, Work work) {
@@ -58,19 +54,21 @@ public final class StagedBlocks implements BlockStore {
 
     @Override
     public Block read(long id) {
-        var block = known.get(id);
-        if (block == null) {
-            block = new Block(keyspace.block(id));
-            knownBytes += block.length();
-            work.holdBlocks(block.length());
-            if (knownBytes > KNOWN_BYTES_MAX) {
-                known.keySet().retainAll(changed.keySet());
-                work.holdBlocks(-knownBytes);
-                knownBytes = 0;
-            }
-            known.put(id, block);
-            countRow(block);
+        var block = used.of(id).block;
+        return block != null ? block : load(id);
+    }
+
+    private Block load(long id) {
+        var block = new Block(keyspace.block(id));
+        knownBytes += block.length();
+        work.holdBlocks(block.length());
+        if (knownBytes > KNOWN_BYTES_MAX) {
+            used.forgetUnchanged();
+            work.holdBlocks(-knownBytes);
+            knownBytes = 0;
         }
+        used.of(id).block = block;
+        countRow(block);
         return block;
     }
 
@@ -87,8 +85,7 @@ public final class StagedBlocks implements BlockStore {
 
     @Override
     public void write(long id, Block block) {
-        known.put(id, block);
-        var before = changed.put(id, block);
+        var before = replace(id, block);
         int growth = block.length() - (before == null ? 0 : before.length());
         changedBytes += growth;
         work.holdBlocks(growth);
@@ -96,14 +93,24 @@ public final class StagedBlocks implements BlockStore {
             throw new WorkLimitException("command", changedBytes, changedBytesMax, CHANGED_UNIT);
         if (before != null) return;
         countRow(block);
-        if (changed.size() > SHARED_BLOCKS) work.addLater(COMMIT_STEPS);
+        if (changedCount > SHARED_BLOCKS) work.addLater(COMMIT_STEPS);
     }
 
     @Override
     public void remove(long id) {
-        known.remove(id);
-        var before = id >= firstNewId ? changed.remove(id) : changed.put(id, null);
+        var before = replace(id, null);
         if (before != null) changedBytes -= before.length();
+    }
+
+    /// Returns what this command has written to the block before, or null.
+    private @Nullable Block replace(long id, @Nullable Block block) {
+        var use = used.of(id);
+        var before = use.isChanged ? use.block : null;
+        if (use.isChanged) changedCount--;
+        use.block = block;
+        use.isChanged = block != null || id < firstNewId;
+        if (use.isChanged) changedCount++;
+        return before;
     }
 
     @Override
@@ -121,15 +128,20 @@ public final class StagedBlocks implements BlockStore {
     public void commit(ChangedKeyspace to) {
         var rows = to.rows();
         if (nextId != firstNewId) rows.editCatalog().nextBlock = nextId;
-        changed.forEach((id, block) -> {
-            if (block == null) {
-                rows.putBlock(id, null);
-            } else if (id >= firstNewId) {
-                rows.addBlock(id, block.array());
-            } else {
-                rows.putBlock(id, block.array());
-            }
-        });
+        if (changedCount > 0) commitChanged(rows);
         Garbage.add(rows, discarded);
+    }
+
+    private void commitChanged(ChangedRows rows) {
+        for (var use : used.changed()) {
+            var block = use.block;
+            if (block == null) {
+                rows.putBlock(use.id, null);
+            } else if (use.id >= firstNewId) {
+                rows.addBlock(use.id, block.array());
+            } else {
+                rows.putBlock(use.id, block.array());
+            }
+        }
     }
 }

@@ -25,6 +25,7 @@ public final class Block {
     private static final int END_BYTES = 4;
     /// As the length of a key, this says that the real length follows in four bytes.
     private static final int LONG_KEY = 0xff;
+    private static final int SHORT_KEY_BYTES_MAX = 48;
     private static final int CHILD_BYTES = 16;
     /// Both storages overwrite a row in place if its length stays the same.
     private static final int PADDING_STEP = 128;
@@ -173,8 +174,7 @@ public final class Block {
         int high = count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = Arrays.compareUnsigned(bytes, keyAt(middle), valueAt(middle), key, 0,
-                    key.length);
+            int order = compareKey(middle, key);
             if (order == 0) return middle;
             if (order < 0) {
                 low = middle + 1;
@@ -183,6 +183,19 @@ public final class Block {
             }
         }
         return ~low;
+    }
+
+    /// Most keys differ within their first bytes, where a plain loop is faster than the JDK's.
+    private int compareKey(int index, byte[] key) {
+        int start = start(index);
+        int length = bytes[start] & 0xff;
+        if (length > SHORT_KEY_BYTES_MAX)
+            return Arrays.compareUnsigned(bytes, keyAt(index), valueAt(index), key, 0, key.length);
+        for (int i = 0, common = Math.min(length, key.length); i < common; i++) {
+            if (bytes[start + 1 + i] != key[i])
+                return Byte.compareUnsigned(bytes[start + 1 + i], key[i]);
+        }
+        return length - key.length;
     }
 
     /// Returns the index of the first element that begins in the second half of the bytes.
