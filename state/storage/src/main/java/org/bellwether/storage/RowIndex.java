@@ -38,6 +38,7 @@ public final class RowIndex {
     private long slotCount = SLOTS_MIN;
     /// Slots of the keys in [#warm].
     private final long[] warming = new long[WARMED_MAX];
+    private final int[] warmingHashes = new int[WARMED_MAX];
     /// Prevents the compiler from removing the reads in [#warm].
     @SuppressWarnings("UnusedVariable")
     private long warmed;
@@ -60,7 +61,7 @@ public final class RowIndex {
 
     /// @return the slot of the row with this key; negative if there is none
     public int find(Bytes key) {
-        int hash = hash(key.array(), 0, key.length());
+        int hash = hash(key);
         int part = part(hash);
         var slots = parts[part];
         for (int at = home(hash, slots.length);; at = after(at, slots.length)) {
@@ -76,7 +77,7 @@ public final class RowIndex {
     /// @param records frozen at the same moment
     /// @return the place of the row; negative if there is none
     int findPlace(Bytes key, FrozenIndex in, FlatRecords records) {
-        int hash = hash(key.array(), 0, key.length());
+        int hash = hash(key);
         int part = part(hash, in.partCount());
         int count = in.slotCount(part);
         for (int at = home(hash, count);; at = after(at, count)) {
@@ -135,7 +136,7 @@ public final class RowIndex {
 
     /// Adds a key that is not in the table yet.
     public void add(Bytes key, int place) {
-        int hash = hash(key.array(), 0, key.length());
+        int hash = hash(key);
         int part = part(hash);
         if (sizes[part] >= parts[part].length / 4 * 3) {
             if (parts.length == 1 && parts[0].length == SLOTS_MAX_IN_ONE)
@@ -216,14 +217,39 @@ public final class RowIndex {
     /// of following one another.
     public void warm(List<Bytes> keys) {
         int count = Math.min(keys.size(), WARMED_MAX);
-        for (int i = 0; i < count; i++) {
-            var key = keys.get(i);
-            int hash = hash(key.array(), 0, key.length());
-            var slots = parts[part(hash)];
-            warming[i] = slots[home(hash, slots.length)];
-        }
         for (int i = 0; i < count; i++)
-            if (warming[i] != 0) warmed += look(placeOf(warming[i]));
+            warmingHashes[i] = hash(keys.get(i));
+        warmHashes(count);
+    }
+
+    /// Like [#warm], for a loop that calls this before each of the changes.
+    public void warmAhead(List<RowStorage.Change> changes, int next) {
+        int count = Math.min(changes.size() - next, WARMED_MAX);
+        if (next % WARMED_MAX != 0 || count == 1) return;
+        for (int i = 0; i < count; i++)
+            warmingHashes[i] = hash(changes.get(next + i).key());
+        warmHashes(count);
+    }
+
+    /// The shorter these loops are, the more of their reads the CPU has in flight.
+    private void warmHashes(int count) {
+        for (int i = 0; i < count; i++) {
+            var slots = parts[part(warmingHashes[i])];
+            warming[i] = slots[home(warmingHashes[i], slots.length)];
+        }
+        for (int i = 0; i < count; i++) {
+            long row = warming[i] == 0 ? 0 : firstWith(warmingHashes[i]);
+            if (row != 0) warmed += look(placeOf(row));
+        }
+    }
+
+    /// Returns the contents of the first slot with this hash, or 0.
+    private long firstWith(int hash) {
+        var slots = parts[part(hash)];
+        int at = home(hash, slots.length);
+        while (slots[at] != 0 && hashOf(slots[at]) != hash)
+            at = after(at, slots.length);
+        return slots[at];
     }
 
     /// Reads one byte of each cache line that a row of usual length takes.
@@ -271,6 +297,10 @@ public final class RowIndex {
 
     private static int placeOf(long row) {
         return (int) (row & MARK - 1);
+    }
+
+    private int hash(Bytes key) {
+        return hash(key.array(), 0, key.length());
     }
 
     /// The lowest bit is always set, so that no entry is 0.

@@ -8,7 +8,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.PreparedChanges;
-import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +51,6 @@ final class Backlog {
             filling.add(changes);
         }
         filling.commit(metadata, replaces);
-    }
-
-    /// Calls [RowIndex#warm] for the buffer of the next commit.
-    void warm(List<Bytes> keys) {
-        filling.warm(keys);
     }
 
     /// Freezes everything that was committed so far.

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowOrder;
 import org.bellwether.storage.RowStorage.Change;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +31,19 @@ final class CommitBuffer {
     private final SortedMap<ExpiryRow, Boolean> expiries = new TreeMap<>();
     private CommitMetadata metadata = CommitMetadata.NONE;
     private long expiriesBytes;
+    private long growth;
     private final List<Consumer<Database>> listeners = new ArrayList<>(0);
     private @Nullable Database writtenTo;
 
     void add(List<Change> changes) {
-        for (var change : changes) {
+        for (int i = 0; i < changes.size(); i++) {
+            rows.warmAhead(changes, i);
+            var change = changes.get(i);
             var key = change.key();
             var value = change.value();
             rows.put(key, value);
             longRows.add(change);
+            growth += (value == null ? 0 : 1) - (change.before() == null ? 0 : 1);
             long was = change.before() == null ? Versioned.NEVER : change.before().expires();
             long is = value == null ? Versioned.NEVER : value.expires();
             if (was == is) continue;
@@ -55,11 +58,6 @@ final class CommitBuffer {
     void commit(CommitMetadata now, boolean replaces) {
         metadata = now;
         replacesAll |= replaces;
-    }
-
-    /// [RowIndex#warm]
-    void warm(List<Bytes> keys) {
-        rows.warm(keys);
     }
 
     private void expires(long at, Bytes key, boolean does) {
@@ -99,6 +97,25 @@ final class CommitBuffer {
         return rows.bytes() + expiriesBytes;
     }
 
+    /// Returns the number of rows, including deleted ones.
+    int size() {
+        return rows.size();
+    }
+
+    /// Returns how many more rows the tables have after these commits.
+    long growth() {
+        return growth;
+    }
+
+    Bytes keyAt(int rank) {
+        return rows.key(rows.order().place(rank));
+    }
+
+    /// [RowOrder#rankOf]
+    int rankOf(Bytes key) {
+        return rows.order().rankOf(key);
+    }
+
     /// Whether this buffer determines the value of the key, so that older ones do not count.
     boolean determines(Bytes key) {
         return replacesAll || rows.contains(key);
@@ -111,20 +128,47 @@ final class CommitBuffer {
 
     /// Writes all changes to a batch, in key order.
     void copy(Batch to) {
+        copyStart(to, size());
+        copyEnd(to, size());
+    }
+
+    /// Like [#copy(Batch)], with the run in a file of its own.
+    void copy(FileBatch to, NewKeyRun run) {
+        copyStart(to, run.from());
+        if (!run.isEmpty()) {
+            to.endFile();
+            copyRows(to, run.from(), run.end());
+            to.endFile();
+        }
+        copyEnd(to, run.end());
+    }
+
+    private void copyStart(Batch to, int endRank) {
         // One tombstone covers all keys and expiry times.
         if (replacesAll) to.deleteRange(Rows.key(Bytes.EMPTY), Rows.end());
         to.put(Rows.metadataKey(), Rows.metadata(metadata));
-        boolean splits = metadata.version() >= LongRows.RULES_VERSION;
+        copyRows(to, 0, endRank);
+    }
+
+    private void copyRows(Batch to, int fromRank, int endRank) {
         var order = rows.order();
-        for (int rank = 0; rank < order.size(); rank++)
-            rows.copy(order.place(rank), to, splits);
+        for (int rank = fromRank; rank < endRank; rank++)
+            rows.copy(order.place(rank), to, splitsLongRows());
+    }
+
+    private void copyEnd(Batch to, int fromRank) {
+        copyRows(to, fromRank, size());
         expiries.forEach((expiry, does) -> {
             if (does)
                 to.put(Rows.expiry(expiry), NOTHING);
             else
                 to.delete(Rows.expiry(expiry));
         });
-        if (splits) longRows.copyParts(to);
+        if (splitsLongRows()) longRows.copyParts(to);
+    }
+
+    private boolean splitsLongRows() {
+        return metadata.version() >= LongRows.RULES_VERSION;
     }
 
     Merged.Source<Bytes, Versioned> rowsFrom(Bytes key) {

@@ -5,12 +5,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
@@ -42,7 +40,8 @@ final class Database {
     private static final long HEAP_BATCH_BYTES_MAX = 24 << 20;
     /// A buffer above this size and above two memtables goes to RocksDB as a [FileBatch].
     private static final long FILE_BATCH_BYTES_MIN = 8 << 20;
-    private static final String FILE_BATCH = "commit.new";
+    /// From this size on, so does one with a [NewKeyRun].
+    private static final long RUN_BYTES_MIN = 4 << 20;
     private static final byte[] NOTHING = {};
 
     final References references;
@@ -91,7 +90,7 @@ final class Database {
         RocksDB opened = null;
         try {
             opened = RocksDB.open(options, place.path().toString());
-            FileBatch.delete(place.path().resolve(FILE_BATCH));
+            FileBatch.deleteFiles(place.path());
             if (place.fresh())
                 opened.put(writing, Rows.metadataKey(), Rows.metadata(CommitMetadata.NONE));
             var row = opened.get(Rows.metadataKey());
@@ -177,11 +176,6 @@ final class Database {
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read from the tables", failed);
         }
-    }
-
-    /// [RowIndex#warm]
-    void warm(List<Bytes> keys) {
-        backlog.warm(keys);
     }
 
     boolean hasInMemory(Bytes key) {
@@ -305,16 +299,19 @@ final class Database {
         }
     }
 
-    /// The file and each memtable have the metadata's row. Because of this overlap, RocksDB flushes the
+    /// The first file and each memtable have the metadata's row. Because of this overlap, RocksDB flushes the
     /// earlier commits first, so a crash leaves no gap.
     ///
     /// @return false if a file does not suit these commits, or the disk lacks the space
     private boolean writeAsFile(CommitBuffer commits) {
-        if (commits.bytes() <= Math.max(FILE_BATCH_BYTES_MIN, 2 * config.memtableBytes())
-                || commits.replacesAll() || health.isInDoubt() || pace.lacksSpace())
+        if (commits.replacesAll() || health.isInDoubt() || pace.lacksSpace()) return false;
+        var run = runIn(commits);
+        if (run.isEmpty()
+                && commits.bytes() <= Math.max(FILE_BATCH_BYTES_MIN, 2 * config.memtableBytes()))
             return false;
         try {
-            if (!ingestFile(commits::copy)) return false;
+            if (!FileBatch.ingest(files -> commits.copy(files, run), db, place.path(), options))
+                return false;
             writtenMetadata = commits.metadata();
             return true;
         } catch (StorageException broken) {
@@ -324,6 +321,16 @@ final class Database {
             throw health.failed("cannot write entry " + commits.metadata().appliedIndex(),
                     failed);
         }
+    }
+
+    /// No compaction joins the files of runs, so they must stay few enough to keep them all open, and
+    /// small enough for the compactions that the disk has room for.
+    private NewKeyRun runIn(CommitBuffer commits) {
+        if (commits.bytes() < RUN_BYTES_MIN || pace.hasLittleSpace()) return NewKeyRun.NONE;
+        var run = NewKeyRun.find(commits, db);
+        return run.isEmpty() || db.getColumnFamilyMetaData().fileCount() < config.openFilesMax() / 2
+                ? run
+                : NewKeyRun.NONE;
     }
 
     /// Writes a batch atomically. @param of metadata of the last commit in the batch
@@ -378,20 +385,8 @@ final class Database {
     void putParts(Bytes key, Versioned row) throws RocksDBException {
         var parts = new LongRows();
         parts.add(new Change(key, null, row));
-        if (!ingestFile(parts::copyParts))
+        if (!FileBatch.ingest(parts::copyParts, db, place.path(), options))
             throw new StorageFullException("cannot restore a long value: no space left");
-    }
-
-    /// @return false if the disk has no space for the file
-    private boolean ingestFile(Consumer<Batch> sortedRows) throws RocksDBException {
-        var path = place.path().resolve(FILE_BATCH);
-        try (var move = new IngestExternalFileOptions().setMoveFiles(true)) {
-            if (!FileBatch.write(sortedRows, path, options)) return false;
-            db.ingestExternalFile(List.of(path.toString()), move);
-            return true;
-        } finally {
-            FileBatch.delete(path);
-        }
     }
 
     boolean isCongested() {

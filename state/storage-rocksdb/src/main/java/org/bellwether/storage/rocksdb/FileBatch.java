@@ -1,46 +1,97 @@
 package org.bellwether.storage.rocksdb;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.StorageFullException;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
+import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
-/// Writes a large commit into a sorted file, which RocksDB then takes over. A batch and a memtable
-/// would each hold a copy of the whole commit.
-final class FileBatch implements Batch {
-    private final SstFileWriter file;
+/// Writes commits into sorted files, which RocksDB then takes over, all or none. A batch and a
+/// memtable would each hold a copy of all rows.
+final class FileBatch implements Batch, AutoCloseable {
+    /// For the rows before a [NewKeyRun], for the run, and for those behind it.
+    private static final List<String> NAMES = List.of("commit.new", "commit-2.new", "commit-3.new");
+    private static final int SHORT_RECORD_BYTES_MAX = 4096;
 
-    private FileBatch(SstFileWriter file) {
-        this.file = file;
+    private final Path directory;
+    private final Options options;
+    private final EnvOptions environment = new EnvOptions();
+    private final List<String> paths = new ArrayList<>();
+    /// RocksDB reads a short record from here. For arrays, it would allocate copies.
+    private final Arena arena = Arena.ofConfined();
+    private final ByteBuffer shortKey = arena.allocate(SHORT_RECORD_BYTES_MAX).asByteBuffer();
+    private final ByteBuffer shortValue = shortKey.duplicate();
+    private @Nullable SstFileWriter file;
+
+    private FileBatch(Path directory, Options options) {
+        this.directory = directory;
+        this.options = options;
     }
 
-    /// @return false if the disk has no space for the file
-    static boolean write(Consumer<Batch> sortedRows, Path path, Options options) {
-        delete(path);
-        try (var environment = new EnvOptions();
-                var file = new SstFileWriter(environment, options)) {
-            run(() -> file.open(path.toString()));
-            sortedRows.accept(new FileBatch(file));
-            run(file::finish);
+    /// @param directory of the database
+    /// @return false if the disk has no space for the files
+    static boolean ingest(Consumer<FileBatch> sortedRows, RocksDB db, Path directory,
+            Options options) throws RocksDBException {
+        deleteFiles(directory);
+        try (var batch = new FileBatch(directory, options);
+                var move = new IngestExternalFileOptions().setMoveFiles(true)) {
+            if (!batch.write(sortedRows)) return false;
+            db.ingestExternalFile(batch.paths, move);
+            return true;
+        } finally {
+            deleteFiles(directory);
+        }
+    }
+
+    private boolean write(Consumer<FileBatch> sortedRows) {
+        try {
+            sortedRows.accept(this);
+            endFile();
             return true;
         } catch (StorageFullException full) {
             return false;
         }
     }
 
-    /// After a crash, the name can be a second link to a file of RocksDB, so it is never overwritten.
-    static void delete(Path path) {
-        try {
-            Files.deleteIfExists(path);
-        } catch (IOException failed) {
-            throw RocksFailures.translate("cannot delete " + path, failed);
+    /// After a crash, a name can be a second link to a file of RocksDB, so it is never overwritten.
+    static void deleteFiles(Path directory) {
+        for (var name : NAMES) {
+            try {
+                Files.deleteIfExists(directory.resolve(name));
+            } catch (IOException failed) {
+                throw RocksFailures.translate("cannot delete " + directory.resolve(name), failed);
+            }
+        }
+    }
+
+    /// RocksDB takes no empty file, so a file begins with its first row.
+    private SstFileWriter file() throws RocksDBException {
+        if (file == null) {
+            file = new SstFileWriter(environment, options);
+            paths.add(directory.resolve(NAMES.get(paths.size())).toString());
+            file.open(paths.getLast());
+        }
+        return file;
+    }
+
+    /// Lets the next row begin another file.
+    void endFile() {
+        try (var ended = file) {
+            file = null;
+            if (ended != null) run(ended::finish);
         }
     }
 
@@ -54,7 +105,7 @@ final class FileBatch implements Batch {
 
     @Override
     public void put(byte[] key, byte[] value) {
-        run(() -> file.put(key, value));
+        run(() -> file().put(key, value));
     }
 
     @Override
@@ -63,12 +114,32 @@ final class FileBatch implements Batch {
     }
 
     @Override
+    public void copy(byte[] from, int at, int length) {
+        if (from[at] != BatchRecord.PUT || length > SHORT_RECORD_BYTES_MAX) {
+            Batch.super.copy(from, at, length);
+            return;
+        }
+        int keyAt = BatchRecord.afterLength(from, at + 1);
+        int keyEnd = keyAt + BatchRecord.length(from, at + 1);
+        shortKey.clear().put(from, at, length).limit(keyEnd - at).position(keyAt - at);
+        shortValue.limit(length).position(BatchRecord.afterLength(from, keyEnd) - at);
+        run(() -> file().put(shortKey, shortValue));
+    }
+
+    @Override
     public void delete(byte[] key) {
-        run(() -> file.delete(key));
+        run(() -> file().delete(key));
     }
 
     @Override
     public void deleteRange(byte[] from, byte[] end) {
         throw new IllegalStateException("RocksDB's Java interface writes no such row to a file");
+    }
+
+    @Override
+    public void close() {
+        if (file != null) file.close();
+        environment.close();
+        arena.close();
     }
 }

@@ -6,6 +6,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowOrder;
+import org.bellwether.storage.RowStorage.Change;
 import org.jspecify.annotations.Nullable;
 
 /// The newest row of each key in a [CommitBuffer], including deleted ones, and their order.
@@ -48,9 +49,13 @@ final class FlatRows {
         return recordBytes + records.sharedBytes() + (long) RowIndex.ROW_BYTES * places.size();
     }
 
-    /// [RowIndex#warm]
-    void warm(List<Bytes> keys) {
-        places.warm(keys);
+    /// [RowIndex#warmAhead]
+    void warmAhead(List<Change> changes, int next) {
+        places.warmAhead(changes, next);
+    }
+
+    int size() {
+        return places.size();
     }
 
     boolean contains(Bytes key) {

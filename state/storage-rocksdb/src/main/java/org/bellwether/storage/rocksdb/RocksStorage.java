@@ -169,7 +169,6 @@ public final class RocksStorage implements Storage {
     @Override
     public void prefetch(List<Bytes> keys) {
         rows.warm(keys);
-        database.warm(keys);
     }
 
     @Override

@@ -34,8 +34,8 @@ final class RowCache {
     /// If the node lacks more than this fraction of the cache, it cannot wait for such steps.
     private static final int DEFICIT_SHARE = 12;
     private static final long DEFICIT_BYTES_MIN = 16 << 20;
-    private static final int WARMED_BYTES_MAX = 2 * 1024;
-    private static final int LINE_BYTES = 64;
+    /// The CPU's caches still have the rows that a commit of this size has read.
+    private static final int WARM_CHANGES_MAX = 64;
 
     private final long ceilingBytes;
     private final int chunkBytes;
@@ -54,9 +54,6 @@ final class RowCache {
     /// The weight of the spared rows that evictions have not made up for yet.
     private long movedBytes;
     private boolean isComplete;
-    /// Prevents the compiler from removing the reads in [#warmLines].
-    @SuppressWarnings("UnusedVariable")
-    private int warmed;
 
     RowCache(long bytesMax) {
         this.ceilingBytes = Math.min(bytesMax,
@@ -70,17 +67,7 @@ final class RowCache {
         int slot = rows.find(key);
         if (slot < 0) return null;
         if (!rows.isMarked(slot)) rows.mark(slot);
-        var row = records.value(rows.place(slot));
-        if (row != null && records.isShared(rows.place(slot))) warmLines(row.value().array());
-        return row;
-    }
-
-    /// A search within a block would wait for one cache miss after the other. These overlap.
-    private void warmLines(byte[] value) {
-        int sum = 0;
-        for (int at = Math.min(value.length, WARMED_BYTES_MAX) - 1; at >= 0; at -= LINE_BYTES)
-            sum += value[at];
-        warmed += sum;
+        return records.warmValue(rows.place(slot));
     }
 
     /// Whether the cache has every row of the tables, so that a key that it lacks is absent.
@@ -215,7 +202,9 @@ final class RowCache {
             clear();
             return;
         }
-        for (var change : changes) {
+        for (int i = 0; i < changes.size(); i++) {
+            if (changes.size() > WARM_CHANGES_MAX) rows.warmAhead(changes, i);
+            var change = changes.get(i);
             var value = change.value();
             if (value == null || changes instanceof PreparedChanges) {
                 remove(rows.find(change.key()));

@@ -186,6 +186,12 @@ final class RowRecords implements FlatRecords {
         return isRemoval(place) ? null : Rows.value(bytes(place), valueAt(place), end(place));
     }
 
+    /// Like [#value], for a caller that will search in it; see [SharedRows#getWarm].
+    @Nullable
+    Versioned warmValue(int place) {
+        return isShared(place) ? shared.getWarm(sharedNumber(place)) : value(place);
+    }
+
     /// Adds a record that is not shared to a batch.
     void copy(int place, Batch to) {
         to.copy(bytes(place), at(place), end(place) - at(place));

@@ -10,14 +10,22 @@ import org.jspecify.annotations.Nullable;
 final class SharedRows {
     /// The objects of a row beside its bytes, and its place here.
     private static final int OBJECT_BYTES = 128;
+    private static final int WARMED_BYTES_MAX = 2 * 1024;
+    private static final int LINE_BYTES = 64;
+    private static final byte[] NONE = {};
 
     private @Nullable Versioned[] rows = new Versioned[16];
+    /// The arrays of their values, which are two cache misses away from a row.
+    private byte[][] values = new byte[16][];
     /// Spares a replacement the cache misses of reading the old row.
     private int[] sizes = new int[16];
     private int[] free = new int[16];
     private int freeCount;
     private int count;
     private long bytes;
+    /// Prevents the compiler from removing the reads in [#getWarm].
+    @SuppressWarnings("UnusedVariable")
+    private int warmed;
 
     static int bytesOf(Versioned row) {
         return (int) (OBJECT_BYTES + HeapSizes.ofArray(row.value().length()));
@@ -27,6 +35,7 @@ final class SharedRows {
     int add(Versioned row) {
         if (freeCount == 0 && count == rows.length) {
             rows = Arrays.copyOf(rows, 2 * count);
+            values = Arrays.copyOf(values, 2 * count);
             sizes = Arrays.copyOf(sizes, 2 * count);
             free = new int[2 * count];
         }
@@ -39,17 +48,31 @@ final class SharedRows {
         return Objects.requireNonNull(rows[number]);
     }
 
+    /// Returns a row that is in the CPU's caches. A search within a block would wait for one cache
+    /// miss after the other; these overlap.
+    Versioned getWarm(int number) {
+        var row = get(number);
+        var value = values[number];
+        int sum = row.value().length();
+        for (int at = Math.min(value.length, WARMED_BYTES_MAX) - 1; at >= 0; at -= LINE_BYTES)
+            sum += value[at];
+        warmed += sum;
+        return row;
+    }
+
     void set(int number, Versioned row) {
         int size = bytesOf(row);
         bytes += size - sizes[number];
         sizes[number] = size;
         rows[number] = row;
+        values[number] = row.value().array();
     }
 
     void remove(int number) {
         bytes -= sizes[number];
         sizes[number] = 0;
         rows[number] = null;
+        values[number] = NONE;
         free[freeCount++] = number;
     }
 

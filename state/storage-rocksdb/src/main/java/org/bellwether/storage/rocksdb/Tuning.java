@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
@@ -17,6 +17,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 /// RocksDB's options, with their reasons, and the resources that all states of a storage share.
@@ -99,6 +100,7 @@ final class Tuning implements AutoCloseable {
                     .NewCompactOnDeletionCollectorFactory(0, 0, TOMBSTONES_SHARE)));
         }
         compress(options);
+        separateKindsOfRows(options);
         // There is only one writer.
         options.setAllowConcurrentMemtableWrite(false).setEnableWriteThreadAdaptiveYield(false);
         // Only `flush` promises durability, and closing must not wait.
@@ -142,6 +144,14 @@ final class Tuning implements AutoCloseable {
                 .setLevel0StopWritesTrigger(Integer.MAX_VALUE)
                 .setSoftPendingCompactionBytesLimit(0).setHardPendingCompactionBytesLimit(0);
         options.setMaxWriteBufferNumber(config.memtablesMax() * MEMTABLES_PER_CONGESTION);
+    }
+
+    /// A compaction begins a new file for each kind of [Rows]. So no file spans the gap between the
+    /// metadata and the lowest key, where an import adds its [NewKeyRun]s.
+    private static void separateKindsOfRows(Options options) {
+        try (var byFirstByte = new SstPartitionerFixedPrefixFactory(1)) {
+            options.setSstPartitionerFactory(byFirstByte);
+        }
     }
 
     /// The two uppermost levels are not compressed: their files are short-lived, and recent data is read most.

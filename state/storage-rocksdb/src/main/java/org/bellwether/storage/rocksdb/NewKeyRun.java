@@ -1,0 +1,53 @@
+package org.bellwether.storage.rocksdb;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/// Neighbouring rows of a [CommitBuffer] between which RocksDB has no row, as a sorted import writes
+/// them. In a file of their own they overlap nothing, so RocksDB puts that file into its last level:
+/// they pass through no memtable and no compaction. A wrong guess costs only a compaction.
+///
+/// @param from the rank of the first row in the buffer
+/// @param end  the rank behind the last one
+record NewKeyRun(int from, int end) {
+    static final NewKeyRun NONE = new NewKeyRun(0, 0);
+
+    /// A job queue leaves long stretches of tombstones, which the search must not read.
+    private static final int SKIPPED_ROWS_MAX = 1_000;
+
+    /// Returns the run that has at least three quarters of the rows, or [#NONE].
+    static NewKeyRun find(CommitBuffer commits, RocksDB db) {
+        int size = commits.size();
+        int least = size - size / 4;
+        if (size == 0 || commits.growth() < least) return NONE;
+        var middle = Rows.key(commits.keyAt(size / 2));
+        try (var reading = new ReadOptions().setFillCache(false)
+                .setMaxSkippableInternalKeys(SKIPPED_ROWS_MAX);
+                var stored = db.newIterator(reading)) {
+            stored.seekForPrev(middle);
+            var before = keyAt(stored);
+            stored.seek(middle);
+            var behind = keyAt(stored);
+            var run = new NewKeyRun(before == null ? 0 : commits.rankOf(View.after(before)),
+                    behind == null ? size : commits.rankOf(behind));
+            return run.end - run.from >= least ? run : NONE;
+        } catch (RocksDBException unknown) {
+            // Too many tombstones, or a corrupt row, which its next reader reports.
+            return NONE;
+        }
+    }
+
+    private static @Nullable Bytes keyAt(RocksIterator stored) throws RocksDBException {
+        stored.status();
+        return stored.isValid() && Rows.isKey(stored.key()) ? Rows.key(stored.key()) : null;
+    }
+
+    boolean isEmpty() {
+        return from == end;
+    }
+}
