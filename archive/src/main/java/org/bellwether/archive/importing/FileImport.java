@@ -53,13 +53,15 @@ public final class FileImport {
         var clock = new CopyProgress();
         begin(new SourceHistory(SourceHistory.NO_ID,
                 HexFormat.of().toHexDigits(checked.checksum()), 0));
-        var loader = new Loader(clock);
-        var loaded = new SavedDataReader(data, loader, checked.records()).read();
-        if (checked.flaws().isEmpty()
-                ? !loaded.equals(checked)
-                : loaded.records() != checked.records())
-            throw ImportException.refused("the " + data.name + " has changed while it was read");
-        loader.copy.flush();
+        try (var loader = new Loader(clock, checked.keys())) {
+            var loaded = new SavedDataReader(data, loader, checked.records()).read();
+            if (checked.flaws().isEmpty()
+                    ? !loaded.equals(checked)
+                    : loaded.records() != checked.records())
+                throw ImportException
+                        .refused("the " + data.name + " has changed while it was read");
+            loader.copy.flush();
+        }
         run.writer.drain();
         long keys = run.keyCounts().values().stream().mapToLong(Long::longValue).sum();
         run.writer.end();
@@ -83,12 +85,26 @@ public final class FileImport {
         run.writer.change(loading, List.of(ImportedCommand.FLUSHALL));
     }
 
-    private final class Loader implements SavedDataReader.Receiver {
-        final KeyCommandMaker copy = new KeyCommandMaker(run::write, run.copiedKeys, false);
-        private final CopyProgress progress;
+    private final class Loader implements SavedDataReader.Receiver, AutoCloseable {
+        private static final int REPORT_EVERY_KEYS = 10_000;
 
-        Loader(CopyProgress progress) {
+        final SortedLoad copy = new SortedLoad(run.options.spool(), run::write, run.sortedKeys,
+                this::onLoaded);
+        private final CopyProgress progress;
+        private final long snapshotKeys;
+
+        Loader(CopyProgress progress, long snapshotKeys) {
             this.progress = progress;
+            this.snapshotKeys = snapshotKeys;
+        }
+
+        private void onLoaded() {
+            run.copiedKeys.increment();
+            if (run.copiedKeys.sum() % REPORT_EVERY_KEYS == 0) reportSnapshot();
+        }
+
+        private void reportSnapshot() {
+            run.reporter.progress(run.describeCopy("loading", snapshotKeys, progress));
         }
 
         @Override
@@ -110,7 +126,15 @@ public final class FileImport {
 
         @Override
         public void onProgress(long keys, double share) {
-            run.reporter.progress(progress.describe("loading", keys, share) + run.rules.longKey);
+            if (keys < snapshotKeys)
+                reportSnapshot();
+            else
+                run.reporter.progress(progress.describe("loading", keys, share));
+        }
+
+        @Override
+        public void close() {
+            copy.close();
         }
     }
 }

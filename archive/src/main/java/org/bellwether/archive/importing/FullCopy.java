@@ -73,8 +73,7 @@ final class FullCopy {
             snapshots.values().forEach(snapshot -> snapshot.loader().accept(target));
             run.writer.drain();
         });
-        await(() -> !loader.isAlive(), () -> progress.describe("copying", run.copiedKeys.sum(),
-                (double) run.copiedKeys.sum() / Math.max(1, keys)) + run.rules.longKey);
+        await(() -> !loader.isAlive(), () -> run.describeCopy("copying", keys, progress));
         run.reporter.say("copied %,d keys in %.1f s".formatted(keys, clock.seconds()));
     }
 

@@ -15,6 +15,8 @@ final class ImportRun implements AutoCloseable {
     final ImportTasks tasks = new ImportTasks();
     final KeyRules rules;
     final ImportWriter writer;
+    /// The keys that a [SortedLoad] has read.
+    final LongAdder sortedKeys = new LongAdder();
     final LongAdder copiedKeys = new LongAdder();
     final LongAdder spooledBytes = new LongAdder();
     /// Held while a thread replaces keys, because all of them use [KeyCommandMaker#TEMPORARY_KEY].
@@ -45,6 +47,16 @@ final class ImportRun implements AutoCloseable {
         var spool = new Spool(options.spool(), spooledBytes);
         tasks.onClose(spool::close);
         return spool;
+    }
+
+    /// Returns the line of progress for a copy of so many keys.
+    String describeCopy(String what, long keys, CopyProgress progress) {
+        long copied = copiedKeys.sum();
+        long sorted = sortedKeys.sum();
+        var line = sorted > copied && sorted < keys
+                ? "sorting: %,d of %,d keys read, %,d loaded".formatted(sorted, keys, copied)
+                : progress.describe(what, copied, (double) copied / Math.max(1, keys));
+        return line + rules.longKey;
     }
 
     /// Returns the committed position.

@@ -37,6 +37,10 @@ record ImportedCommand(int database, List<byte[]> words) {
         return new ImportedCommand(0, words);
     }
 
+    static ImportedCommand ofLibrary(byte[] code) {
+        return ofFunctions("LOAD", "REPLACE", code);
+    }
+
     boolean isOfFunctions() {
         return Arrays.equals(words.getFirst(), FUNCTION);
     }

@@ -142,7 +142,7 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
 
     @Override
     public void onFunctions(byte[] code) {
-        receiver.accept(ImportedCommand.ofFunctions("LOAD", "REPLACE", code));
+        receiver.accept(ImportedCommand.ofLibrary(code));
     }
 
     /// Passes on the commands that are left.

@@ -3,6 +3,7 @@ package org.bellwether.archive.importing;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.RedisSource.Shard;
 import org.bellwether.archive.resp.KeyCounter;
@@ -61,13 +62,17 @@ final class ReplicaFeed implements ShardFeed {
         read(file, contents);
         return new ShardCopy(this,
                 new StreamPosition(id, offset, contents.streamDatabase, 0, history), contents.keys,
-                target -> {
-                    try (file) {
-                        var copy = new KeyCommandMaker(target, run.copiedKeys, false);
-                        read(file, copy);
-                        copy.flush();
-                    }
-                });
+                target -> load(file, target));
+    }
+
+    private void load(Spool file, Consumer<ImportedCommand> target) {
+        try (var keys = new SortedLoad(run.options.spool(), target, run.sortedKeys,
+                run.copiedKeys::increment)) {
+            try (file) {
+                read(file, keys);
+            }
+            keys.flush();
+        }
     }
 
     private void read(Spool file, RdbFileReader.Visitor visitor) {
