@@ -1,7 +1,5 @@
 package org.bellwether.machine.keyspace;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.bellwether.machine.tree.Block;
 import org.jspecify.annotations.Nullable;
 
@@ -41,16 +39,6 @@ final class BlockTable {
 
     void forgetUnchanged() {
         rebuild(buckets.length, false);
-    }
-
-    /// Returns the changed blocks, in an order that depends only on the command.
-    List<Use> changed() {
-        var changed = new ArrayList<Use>(size);
-        for (var first : buckets) {
-            for (var use = first; use != null; use = use.next)
-                if (use.isChanged) changed.add(use);
-        }
-        return changed;
     }
 
     private void rebuild(int bucketCount, boolean keepsUnchanged) {

@@ -29,6 +29,9 @@ public final class StagedBlocks implements BlockStore {
     private final long changedBytesMax;
     private final long firstNewId;
     private final BlockTable used = new BlockTable();
+    /// In the order of their first change, which is the same on a replica. A new block that was removed
+    /// stays here, as unchanged.
+    private final List<BlockTable.Use> written = new ArrayList<>();
     private final List<Long> discarded = new ArrayList<>(0);
     private long nextId;
     private long knownBytes;
@@ -106,7 +109,10 @@ public final class StagedBlocks implements BlockStore {
     private @Nullable Block replace(long id, @Nullable Block block) {
         var use = used.of(id);
         var before = use.isChanged ? use.block : null;
-        if (use.isChanged) changedCount--;
+        if (use.isChanged)
+            changedCount--;
+        else
+            written.add(use);
         use.block = block;
         use.isChanged = block != null || id < firstNewId;
         if (use.isChanged) changedCount++;
@@ -128,12 +134,8 @@ public final class StagedBlocks implements BlockStore {
     public void commit(ChangedKeyspace to) {
         var rows = to.rows();
         if (nextId != firstNewId) rows.editCatalog().nextBlock = nextId;
-        if (changedCount > 0) commitChanged(rows);
-        Garbage.add(rows, discarded);
-    }
-
-    private void commitChanged(ChangedRows rows) {
-        for (var use : used.changed()) {
+        for (var use : written) {
+            if (!use.isChanged) continue;
             var block = use.block;
             if (block == null) {
                 rows.putBlock(use.id, null);
@@ -143,5 +145,6 @@ public final class StagedBlocks implements BlockStore {
                 rows.putBlock(use.id, block.array());
             }
         }
+        Garbage.add(rows, discarded);
     }
 }
