@@ -71,6 +71,8 @@ class RottenDiskTest {
         assertFalse(tables(folder).isEmpty());
         for (var file : tables(folder)) {
             var bytes = Files.readAllBytes(file);
+            // A file without a value has the metadata, whose corruption already stops the start.
+            if (bytes.length < VALUE_BYTES / 2) continue;
             // In the data blocks, which are most of the file.
             bytes[bytes.length / 3] ^= 4;
             Files.write(file, bytes);

@@ -62,6 +62,11 @@ final class CompactionPace {
         return fileBytes;
     }
 
+    /// Whether a file of this size is small enough for the merges. For the thread that calls [#adapt].
+    boolean allowsFileOf(long bytes) {
+        return !hasLittleSpace && bytes <= stepBytes / FILES_PER_STEP;
+    }
+
     /// Whether the disk has room for only a few more memtables.
     boolean hasLittleSpace() {
         return hasLittleSpace;

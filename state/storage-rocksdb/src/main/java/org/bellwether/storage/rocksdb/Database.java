@@ -326,7 +326,8 @@ final class Database {
     /// No compaction joins the files of runs, so they must stay few enough to keep them all open, and
     /// small enough for the compactions that the disk has room for.
     private NewKeyRun runIn(CommitBuffer commits) {
-        if (commits.bytes() < RUN_BYTES_MIN || pace.hasLittleSpace()) return NewKeyRun.NONE;
+        if (commits.bytes() < RUN_BYTES_MIN || !pace.allowsFileOf(commits.bytes()))
+            return NewKeyRun.NONE;
         var run = NewKeyRun.find(commits, db);
         return run.isEmpty() || db.getColumnFamilyMetaData().fileCount() < config.openFilesMax() / 2
                 ? run

@@ -1,6 +1,7 @@
 package org.bellwether.storage.rocksdb;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -49,6 +50,7 @@ final class FileBatch implements Batch, AutoCloseable {
         try (var batch = new FileBatch(directory, options);
                 var move = new IngestExternalFileOptions().setMoveFiles(true)) {
             if (!batch.write(sortedRows)) return false;
+            batch.paths.forEach(FileBatch::loadIntoPageCache);
             db.ingestExternalFile(batch.paths, move);
             return true;
         } finally {
@@ -63,6 +65,16 @@ final class FileBatch implements Batch, AutoCloseable {
             return true;
         } catch (StorageFullException full) {
             return false;
+        }
+    }
+
+    /// The writer drops its file from the kernel's cache, and has no option against that in Java. The
+    /// event loop would wait for the disk to read the newest rows.
+    private static void loadIntoPageCache(String path) {
+        try (var in = Files.newInputStream(Path.of(path))) {
+            in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException failed) {
+            throw RocksFailures.translate("cannot read " + path, failed);
         }
     }
 
