@@ -128,6 +128,7 @@ final class MessageAssembler {
 
     /// Accepts the offers for which there is memory by now.
     void acceptOffers() {
+        if (incoming.isEmpty()) gate.onQueueEmpty();
         if (incoming.isEmpty() || areClientsBehind.getAsBoolean()) return;
         long heldBytes = 0;
         for (int bytes : unanswered.values())

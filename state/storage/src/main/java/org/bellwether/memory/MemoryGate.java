@@ -17,6 +17,11 @@ public final class MemoryGate {
         this.account = account;
     }
 
+    /// Called when no request waits, so that the next one does not inherit the time of one that has gone.
+    public void onQueueEmpty() {
+        isClosed = false;
+    }
+
     /// Whether the request may be received now. Otherwise the caller asks again at the next tick.
     ///
     /// @param isAlone whether no earlier request of the queue holds memory. Then it may

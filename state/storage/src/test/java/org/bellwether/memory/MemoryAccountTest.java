@@ -32,6 +32,15 @@ class MemoryAccountTest {
     }
 
     @Test
+    void aRequestDoesNotInheritTheWaitOfOneThatHasGone() {
+        clientBytes = 190 * MIB;
+        assertFalse(gate.admits(32 * MIB, true, 0));
+        gate.onQueueEmpty();
+        assertFalse(gate.admits(32 * MIB, true, 10 * MemoryAccount.PATIENCE_NANOS));
+        assertTrue(gate.admits(32 * MIB, true, 15 * MemoryAccount.PATIENCE_NANOS));
+    }
+
+    @Test
     void theCacheGivesWayToAllOtherUses() {
         account.count(MemoryUse.CACHE, () -> 200 * MIB);
         clientBytes = 50 * MIB;

@@ -43,6 +43,7 @@ final class LongValueMemory {
 
     /// @return whether the reservation is granted at once
     boolean request(Reservation reservation) {
+        if (waiting.isEmpty() && gate != null) gate.onQueueEmpty();
         if (!waiting.isEmpty() || !fits(reservation)) {
             waiting.add(reservation);
             return false;
