@@ -84,7 +84,7 @@ final class LinearizableReads {
     /// Answers overdue reads. Their tickets stay, since they may still prove freshness.
     void expire(long nowNanos) {
         var late = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
-                "no leader confirmed the read in time");
+                "no leader confirmed the read in time, or this node is too far behind");
         for (var batch : batches)
             PendingCall.expire(batch.reads, nowNanos, late);
         // If several tickets have no waiting reads, the newest is enough: it proves more.
