@@ -60,7 +60,7 @@ final class Bell {
         }
         WholeNumbers.register(line);
         Flags.register(line);
-        line.setExecutionStrategy(new CommandLine.RunLast())
+        line.setExecutionStrategy(Bell::runLast)
                 // `bell put k @file` stores the text "@file", not the content of a file.
                 .setExpandAtFiles(false)
                 .setParameterExceptionHandler(new WrongUsage(line.getParameterExceptionHandler()))
@@ -73,6 +73,21 @@ final class Bell {
         }
         // A failed command has already printed its error.
         return code == Exit.OK ? checkOutput(line.getErr()) : code;
+    }
+
+    /// Runs the innermost command. It also gets those of its options that stand before its name, as in
+    /// `bell import --node X finish`, which would otherwise reach another cluster.
+    private static int runLast(CommandLine.ParseResult parsed) {
+        for (var outer = parsed; outer.hasSubcommand(); outer = outer.subcommand()) {
+            var inner = outer.subcommand();
+            for (var typed : outer.matchedOptions()) {
+                var own = inner.commandSpec().findOption(typed.longestName());
+                if (own != null && own.type().equals(typed.type())
+                        && !inner.hasMatchedOption(typed.longestName()))
+                    own.setValue(typed.getValue());
+            }
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     static CommandLine commandLine(List<Class<?>> commands) {
