@@ -2,7 +2,12 @@ package org.bellwether.archive.importing;
 
 /// Describes how far a copy is, with its rate and the time that is left.
 final class CopyProgress {
-    private final long startedNanos = System.nanoTime();
+    private long startedNanos = System.nanoTime();
+
+    /// Leaves the time so far out of the rate.
+    void restart() {
+        startedNanos = System.nanoTime();
+    }
 
     /// @param share of the work that is done, from 0 to 1
     String describe(String what, long keys, double share) {

@@ -1,6 +1,7 @@
 package org.bellwether.archive.importing;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -48,12 +49,15 @@ public final class FileImport {
     private void load(boolean acceptsPart) {
         if (claim.read() == null && !run.options.flushes()) claim.requireNoKeys();
         run.warnOfEviction();
-        var checked = new ImportCheck(run.options.excluded(), run.reporter).require(data,
-                acceptsPart);
+        if (!Files.isWritable(run.options.spool()))
+            run.reporter.say("warning: cannot write to " + run.options.spool()
+                    + ", so the import is slower; --spool names another directory");
+        var check = new ImportCheck(run.options.excluded(), run.reporter);
+        var checked = check.require(data, acceptsPart);
         var clock = new CopyProgress();
         begin(new SourceHistory(SourceHistory.NO_ID,
                 HexFormat.of().toHexDigits(checked.checksum()), 0));
-        try (var loader = new Loader(clock, checked.keys())) {
+        try (var loader = new Loader(check.keys())) {
             var loaded = new SavedDataReader(data, loader, checked.records()).read();
             if (checked.flaws().isEmpty()
                     ? !loaded.equals(checked)
@@ -90,11 +94,10 @@ public final class FileImport {
 
         final SortedLoad copy = new SortedLoad(run.options.spool(), run::write, run.sortedKeys,
                 this::onLoaded);
-        private final CopyProgress progress;
+        private final CopyProgress progress = new CopyProgress();
         private final long snapshotKeys;
 
-        Loader(CopyProgress progress, long snapshotKeys) {
-            this.progress = progress;
+        Loader(long snapshotKeys) {
             this.snapshotKeys = snapshotKeys;
         }
 
@@ -126,10 +129,11 @@ public final class FileImport {
 
         @Override
         public void onProgress(long keys, double share) {
-            if (keys < snapshotKeys)
+            run.tasks.check();
+            if (run.copiedKeys.sum() < snapshotKeys)
                 reportSnapshot();
             else
-                run.reporter.progress(progress.describe("loading", keys, share));
+                run.reporter.progress(progress.describe("loading the commands", keys, share));
         }
 
         @Override

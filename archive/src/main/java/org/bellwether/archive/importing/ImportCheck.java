@@ -36,6 +36,11 @@ public final class ImportCheck {
         this.visitor = rules.checking(counter, this::onUnfit);
     }
 
+    /// Returns the number of keys in the snapshots that were read, without the excluded ones.
+    long keys() {
+        return counter.keys;
+    }
+
     private void onUnfit(String why) {
         if (named.contains(why)) return;
         if (named.size() < REMEMBERED_MAX) named.add(why);

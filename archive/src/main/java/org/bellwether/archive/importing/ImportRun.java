@@ -53,8 +53,11 @@ final class ImportRun implements AutoCloseable {
     String describeCopy(String what, long keys, CopyProgress progress) {
         long copied = copiedKeys.sum();
         long sorted = sortedKeys.sum();
-        var line = sorted > copied && sorted < keys
-                ? "sorting: %,d of %,d keys read, %,d loaded".formatted(sorted, keys, copied)
+        // Large keys are loaded while the others are sorted.
+        boolean isSorting = sorted < keys && copied < sorted / 100;
+        if (isSorting) progress.restart();
+        var line = isSorting
+                ? "sorting: %,d of %,d keys".formatted(sorted, keys)
                 : progress.describe(what, copied, (double) copied / Math.max(1, keys));
         return line + rules.longKey;
     }

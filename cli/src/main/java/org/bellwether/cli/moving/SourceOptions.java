@@ -35,7 +35,7 @@ final class SourceOptions {
     private @Nullable Path key;
 
     @Option(names = "--spool", paramLabel = "DIR",
-            description = "Directory that buffers the source's snapshot, or standard input (default: the temporary directory).")
+            description = "Directory that buffers the source's snapshot or standard input, and in which the keys are sorted (default: the temporary directory).")
     private Path spool = Path.of(System.getProperty("java.io.tmpdir"));
 
     static RedisUrl parse(String url) {
