@@ -62,11 +62,16 @@ class NewKeyRunTest {
     @Test
     void runsNeedNoCompaction_andACrashFindsAllEarlierCommits() throws RocksDBException {
         try (var storage = RocksStorage.open(dir, RocksConfig.DEFAULT)) {
-            commit(storage, IntStream.of());
+            // RocksDB moves a single file to the last level as it is. It merges two, as in a node.
+            for (int files = 0; files < 2; files++) {
+                commit(storage, IntStream.of());
+                try (var view = storage.view()) {
+                    storage.flush(view);
+                }
+            }
+            storage.database().db().compactRange();
             try (var before = storage.view()) {
                 var digest = before.digest();
-                storage.flush(before);
-                storage.database().db().compactRange();
                 commit(storage, IntStream.range(ROWS, 2 * ROWS));
                 // This one stays in the memtable, which closing drops as a crash does.
                 commit(storage, IntStream.of(ROWS + 5, 3 * ROWS));
