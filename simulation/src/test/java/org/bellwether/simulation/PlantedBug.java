@@ -60,7 +60,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("vote before sync", 24, "forgot its (term|vote)",
                         cores(BuggyCore::votesBeforeSync)),
 
-                new PlantedBug("vote request before sync", 1, "forgot its (term|vote)",
+                new PlantedBug("vote request before sync", 12, "forgot its (term|vote)",
                         cores(BuggyCore::requestsVotesBeforeSync)),
 
                 new PlantedBug("stale read", 7,
@@ -103,7 +103,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "no progress.*(a linearizable read on every node is answered|have equal tables)",
                         cores(BuggyCore::ignoresRepliesToRepeatedRequests)),
 
-                new PlantedBug("heartbeat commits entries that do not match", 14,
+                new PlantedBug("heartbeat commits entries that do not match", 46,
                         "for committed|was committed before|elsewhere it was",
                         cores(BuggyCore::commitsUnmatchedEntries)),
 
@@ -111,7 +111,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         cores(BuggyCore::installsOldSnapshots)
                                 .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
 
-                new PlantedBug("voter yields to the same candidate repeatedly", 11,
+                new PlantedBug("voter yields to the same candidate repeatedly", 33,
                         "a majority elects no leader",
                         cores(BuggyCore::yieldsRepeatedly)
                                 .withScenario(Scenario.Kind.CANDIDATE_WITHOUT_REPLIES)),
@@ -127,7 +127,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 .withStorages(Wiring.PerNode.each(StaleDurabilityStorage::new))
                                 .withScenario(Scenario.Kind.REPAIR_FROM_BEHIND)),
 
-                new PlantedBug("former leader forwards writes too late", 18,
+                new PlantedBug("former leader forwards writes too late", 20,
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 
@@ -262,11 +262,11 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("half of a large write after a crash", 1,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))),
-                new PlantedBug("half of a large write after a snapshot", 11,
+                new PlantedBug("half of a large write after a snapshot", 22,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))
                                 .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
-                new PlantedBug("half of a large write after a change of leader", 6,
+                new PlantedBug("half of a large write after a change of leader", 46,
                         "is not linearizable|stopped without a reason|all expired keys are gone|checksum",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(PieceKeepingStorage::new))),
                 new PlantedBug("tail applied at restart", 1,
