@@ -70,7 +70,9 @@ public final class StagedBlocks implements BlockStore {
             work.holdBlocks(-knownBytes);
             knownBytes = 0;
         }
-        used.of(id).block = block;
+        var use = used.of(id);
+        // A removed block stays removed.
+        if (!use.isChanged) use.block = block;
         countRow(block);
         return block;
     }

@@ -1,6 +1,7 @@
 package org.bellwether.machine.keyspace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.TableChecksum;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,12 +35,16 @@ class StagedBlocksTest {
 
     private record State(byte[] root, Map<Bytes, Bytes> elements) {}
 
+    @BeforeEach
+    void beginWithTheNewestRules() {
+        storage.commit(List.of(),
+                new CommitMetadata(1, Revision.NONE, RulesVersion.NEWEST, NOW, TableChecksum.NONE));
+    }
+
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3})
     void droppedChangesLeaveNothing_andViewsSeeNoLaterOnes(int seed) {
         var random = new Random(seed);
-        storage.commit(List.of(),
-                new CommitMetadata(1, Revision.NONE, RulesVersion.NEWEST, NOW, TableChecksum.NONE));
         var applied = new State(Block.EMPTY.array(), Map.of());
         for (int entry = 0; entry < 25; entry++) {
             try (var view = storage.view()) {
@@ -54,9 +61,26 @@ class StagedBlocksTest {
         }
     }
 
+    @Test
+    void readingARemovedBlockDoesNotRestoreIt() {
+        var keyspace = newEntry();
+        var adding = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
+        long id = adding.add(Block.EMPTY);
+        adding.commit(keyspace);
+        var removing = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
+        removing.remove(id);
+        removing.read(id);
+        removing.commit(keyspace);
+        assertNull(keyspace.blockRow(id));
+    }
+
+    private ChangedKeyspace newEntry() {
+        return ChangedKeyspace.forMutations(storage, new AppliedKeyspace(storage).catalog(), NOW,
+                new ChangeNotifier(Interest.NONE, NOW));
+    }
+
     private State runEntry(State before, Random random) {
-        var keyspace = ChangedKeyspace.forMutations(storage, new AppliedKeyspace(storage).catalog(),
-                NOW, new ChangeNotifier(Interest.NONE, NOW));
+        var keyspace = newEntry();
         var state = before;
         for (int command = 0; command < 20; command++)
             state = runCommand(state, keyspace, random);
