@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.FileImport;
 import org.bellwether.archive.importing.ImportCheck;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 @Command(name = "import", description = {
         "Migrates data from Redis, Valkey or etcd.",
@@ -89,6 +91,12 @@ public final class ImportCommand implements Runnable {
         });
     }
 
+    private void rejectDryRun() {
+        if (checks)
+            throw new Failure(Exit.USAGE,
+                    "--check needs a source; `finish` and `cancel` have no dry run");
+    }
+
     private SavedData open(String name) {
         try {
             return name.equals("-")
@@ -140,6 +148,9 @@ public final class ImportCommand implements Runnable {
             "Cuts over from the source to the cluster.",
             "Compares both sides, pauses and fences the source, and enables writes on the cluster. A running `bell import` then exits."})
     static final class Finish implements Runnable {
+        @ParentCommand
+        private @Nullable ImportCommand parent;
+
         @Parameters(paramLabel = "URL", arity = "0..1",
                 description = "The source's URL, needed only if it contains the password.")
         private @Nullable String url;
@@ -156,6 +167,7 @@ public final class ImportCommand implements Runnable {
 
         @Override
         public void run() {
+            Objects.requireNonNull(parent).rejectDryRun();
             ImportOutput.run(output -> {
                 var state = cluster.importState();
                 if (state != null && EtcdUrl.isOne(state.source())) {
@@ -233,11 +245,15 @@ public final class ImportCommand implements Runnable {
                     "Cancels an import, without comparing the data.",
                     "The keys imported so far are kept, and clients can write again."})
     static final class Cancel implements Runnable {
+        @ParentCommand
+        private @Nullable ImportCommand parent;
+
         @Mixin
         private ClusterPorts cluster = new ClusterPorts();
 
         @Override
         public void run() {
+            Objects.requireNonNull(parent).rejectDryRun();
             ImportOutput.run(output -> {
                 var state = cluster.cancelImport();
                 if (state == null)

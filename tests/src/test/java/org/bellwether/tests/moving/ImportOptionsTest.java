@@ -6,6 +6,8 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ImportOptionsTest {
     @Test
@@ -13,5 +15,13 @@ class ImportOptionsTest {
         var node = "127.0.0.1:" + Ports.row(1);
         var said = Typed.run(Exit.UNAVAILABLE, "import", "--node", node, "status");
         assertTrue(said.contains(node + " cannot be reached"), said);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"finish", "cancel"})
+    void aDryRunEndsNoImport(String subcommand) {
+        var said = Typed.run(Exit.USAGE, "import", "--check", subcommand, "--node",
+                "127.0.0.1:" + Ports.row(1));
+        assertTrue(said.contains("no dry run"), said);
     }
 }
