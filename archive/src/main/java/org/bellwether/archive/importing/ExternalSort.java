@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sorts more records than the heap holds, in descending order of unsigned bytes. It writes sorted
 /// *runs* to a temporary file, and merges them. When the file can take no more, it passes on what it
-/// has, and begins again. So a lack of disk space costs only order.
+/// has, and begins again. So a small file costs only order.
 final class ExternalSort implements AutoCloseable {
     static final int RECORD_BYTES_MAX = 16 * 1024;
 
@@ -38,7 +38,7 @@ final class ExternalSort implements AutoCloseable {
     private @Nullable CompletableFuture<Run> pending;
     private @Nullable FileChannel file;
 
-    /// @param runBytes twice this much heap is used
+    /// @param runBytes twice this much heap is used, and [#RECORD_BYTES_MAX] for each run in the file
     ExternalSort(Path directory, int runBytes, long fileBytesMax, Consumer<byte[]> receiver) {
         this.directory = directory;
         this.runBytes = runBytes;
