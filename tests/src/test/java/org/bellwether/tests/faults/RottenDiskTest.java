@@ -71,10 +71,11 @@ class RottenDiskTest {
         assertFalse(tables(folder).isEmpty());
         for (var file : tables(folder)) {
             var bytes = Files.readAllBytes(file);
-            // A file without a value has the metadata, whose corruption already stops the start.
-            if (bytes.length < VALUE_BYTES / 2) continue;
-            // In the data blocks, which are most of the file.
-            bytes[bytes.length / 3] ^= 4;
+            // In every tenth value from the second on. The first can share its block with the
+            // metadata, whose corruption already stops the start.
+            int end = bytes.length - VALUE_BYTES / 4;
+            for (int at = 3 * VALUE_BYTES / 2; at < end; at += 10 * VALUE_BYTES)
+                bytes[at] ^= 4;
             Files.write(file, bytes);
         }
         var found = Typed.run(Exit.NO, "check", "--dir", folder.toString());
