@@ -71,7 +71,7 @@ public final class Eviction {
         /// Returns the time for the next entry.
         Stamp stamp();
 
-        /// Returns the size of all rows, given that of the tables.
+        /// Returns the size of all rows but uploads, given that of the tables.
         long rowBytes(long appliedBytes);
 
         /// See [org.bellwether.machine.OpenEntry#removeDue].
@@ -168,7 +168,8 @@ public final class Eviction {
         var totals = census.totals();
         return totals == null
                 ? 0
-                : log.rowBytes(totals.bytes()) - log.layers().catalog().histories().bytes();
+                : log.rowBytes(totals.bytesWithoutUploads())
+                        - log.layers().catalog().histories().bytes();
     }
 
     /// Removes as many as suit one entry, and returns whether none is left.

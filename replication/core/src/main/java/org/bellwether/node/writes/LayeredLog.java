@@ -32,7 +32,7 @@ final class LayeredLog {
 
     private record LayeredEntry(long index, RowChanges rows) {
         long bytesAfter(long before) {
-            return rows.growth().bytes() + (rows.deletesAll() ? 0 : before);
+            return rows.growth().bytesWithoutUploads() + (rows.deletesAll() ? 0 : before);
         }
     }
 
@@ -56,7 +56,7 @@ final class LayeredLog {
         return layers;
     }
 
-    /// Returns the size of all rows at the end of the log, given that of the tables.
+    /// Returns the size of all rows but uploads at the end of the log, given that of the tables.
     long rowBytes(long appliedBytes) {
         long bytes = appliedBytes;
         for (var entry : entries)

@@ -175,6 +175,25 @@ class EvictionTest {
         assertFalse(isRefused());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"allkeys-lru", "noeviction"})
+    void aLongValueCountsOnlyOnceAKeyHasIt(String policy) {
+        var keys = keys("page:", 900);
+        var value = Bytes.wrap(new byte[8 << 20]);
+        set(Setting.MAXMEMORY_POLICY, policy);
+        set(Setting.MAXMEMORY_PREFIXES, "page:");
+        set(Setting.MAXMEMORY, Integer.toString(10 << 20));
+        put(0, keys, Expiry.NEVER);
+
+        for (int round = 0; round < 3; round++)
+            write(new Command.Put(Bytes.utf8("long"), value)).orThrow();
+        assertFalse(isRefused());
+        assertEquals(keys.size(), present(keys));
+
+        write(new Command.Put(Bytes.utf8("second"), value)).orThrow();
+        LocalCluster.await("the second value counts", this::isRefused);
+    }
+
     @Test
     void theLimitOutlivesItsLeaderAndTheDeletionOfAllKeys() throws Exception {
         limit("allkeys-lrm");

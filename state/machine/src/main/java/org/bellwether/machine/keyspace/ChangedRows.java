@@ -154,6 +154,8 @@ final class ChangedRows {
         var before = row.before;
         int keptBytesMax = rows.size() > KEEPING_ROWS_MAX ? 0 : KEPT_BYTES_MAX;
         if (before == null || before.value().length() <= keptBytesMax) return;
+        // RowTotals reads the length of an upload from its row, which is no larger than a block.
+        if (RowKeys.isUpload(key)) return;
         sum.remove(row.key, before);
         row.omittedBytes = before.value().length();
         row.before = new Versioned(Bytes.EMPTY, before.created(), before.modified(),

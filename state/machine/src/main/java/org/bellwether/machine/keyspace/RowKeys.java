@@ -106,6 +106,10 @@ public final class RowKeys {
                 .putLong(id.getLeastSignificantBits()).array());
     }
 
+    static boolean isUpload(Bytes rowKey) {
+        return isKind(rowKey, UPLOAD);
+    }
+
     static Bytes ofTraits(Bytes rowKey) {
         return Bytes.wrap(begin(TRAITS, rowKey.length()).put(rowKey.array()).array());
     }

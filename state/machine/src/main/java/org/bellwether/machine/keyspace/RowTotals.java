@@ -15,9 +15,15 @@ public final class RowTotals {
 
     private final Map<Integer, Long> expiringBySpace = new HashMap<>();
     private long bytes;
+    private long uploadedBytes;
 
     public long bytes() {
         return bytes;
+    }
+
+    /// Leaves out the [UploadedPieces]. They may replace a value of the same size, or reach no key.
+    public long bytesWithoutUploads() {
+        return bytes - uploadedBytes;
     }
 
     public long expiring(int space) {
@@ -37,12 +43,15 @@ public final class RowTotals {
     public void add(RowStorage.Change change) {
         var key = change.key();
         bytes += growthOf(change);
+        if (RowKeys.isUpload(key))
+            uploadedBytes += uploadedBytes(change.value()) - uploadedBytes(change.before());
         int expiring = expires(change.value()) - expires(change.before());
         if (expiring != 0) addExpiring(RowKeys.spaceOf(key), expiring);
     }
 
     public void addAll(RowTotals other) {
         bytes += other.bytes;
+        uploadedBytes += other.uploadedBytes;
         other.expiringBySpace.forEach(this::addExpiring);
     }
 
@@ -52,6 +61,10 @@ public final class RowTotals {
 
     private static long bytesOf(Bytes rowKey, @Nullable Versioned row) {
         return row == null ? 0 : (long) ROW_BYTES + rowKey.length() + row.value().length();
+    }
+
+    private static int uploadedBytes(@Nullable Versioned row) {
+        return row == null ? 0 : LongStrings.length(row);
     }
 
     private static int expires(@Nullable Versioned row) {
