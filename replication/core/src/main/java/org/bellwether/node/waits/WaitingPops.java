@@ -234,6 +234,9 @@ final class WaitingPops {
 
     private void claimEnded(PendingPop pop, Outcome outcome) {
         if (outcome instanceof Outcome.NotLeader) {
+            // The fence that has released this claim would refuse the session's next ones too.
+            if (session != null && parts.sent().isFenced(session.leader, session.id))
+                follow(session.leader);
             resume(pop);
             turn.schedule();
         } else {
