@@ -377,10 +377,13 @@ public final class ServeCommand implements Runnable {
     public static @Nullable String heapWarning(long bytes) {
         // Some garbage collectors report less than the configured size.
         if (bytes >= Limits.HEAP_BYTES_MIN / 16 * 15) return null;
-        return ("a heap of %d MB is small: under load the node may run out of memory and halt;"
-                + " give the node at least 1 GB (--memory-limit), or its heap %d MB"
-                + " (JDK_JAVA_OPTIONS=-Xmx%2$dm)")
-                .formatted(bytes >> 20, Limits.HEAP_BYTES_MIN >> 20);
+        // The smallest --memory-limit gives half of the recommended heap.
+        var effect = bytes >= Limits.HEAP_BYTES_MIN / 32 * 15
+                ? "limits are lower, and large requests wait for memory or are rejected more often"
+                : "under load the node may run out of memory and halt";
+        return ("a heap of %d MB is small: %s; give the node at least 1 GB (--memory-limit),"
+                + " or its heap %d MB (JDK_JAVA_OPTIONS=-Xmx%3$dm)")
+                .formatted(bytes >> 20, effect, Limits.HEAP_BYTES_MIN >> 20);
     }
 
     private static String describe(Address bound, Address advertised) {

@@ -82,6 +82,8 @@ class ShellTest {
         assertTrue(node.text().contains("MB is small"), node::text);
         var said = String.valueOf(ServeCommand.heapWarning(256 << 20));
         assertTrue(said.contains("256 MB") && said.contains("JDK_JAVA_OPTIONS=-Xmx512m"), said);
+        assertTrue(said.contains("limits are lower"), said);
+        assertTrue(String.valueOf(ServeCommand.heapWarning(128 << 20)).contains("may run out"));
         // The size that the serial collector reports for -Xmx512m.
         assertNull(ServeCommand.heapWarning(494 << 20));
     }
