@@ -59,7 +59,7 @@ final class SortedLoad implements RdbFileReader.Visitor, AutoCloseable {
     public Consumer<ValuePart> onKey(RdbKey key) {
         commands.clear();
         plainString = null;
-        recordBytes = FRAME_BYTES + key.name().length();
+        recordBytes = (long) FRAME_BYTES + key.name().length();
         var parts = maker.onKey(key);
         return part -> {
             if (part instanceof ValuePart.WholeString(var value)
