@@ -92,7 +92,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::keepsLeaseInTransfer)),
 
-                new PlantedBug("lease promise forgotten", 266,
+                new PlantedBug("lease promise forgotten", 112,
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::forgetsLeasePromise)),
 
@@ -138,7 +138,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return 0;
                             }
                         })),
-                new PlantedBug("writes overtake those in doubt", 114,
+                new PlantedBug("writes overtake those in doubt", 35,
                         "took effect in another order|got a wrong reply|noticed a failover",
                         Wiring.REAL.withOrders(() -> new WriteOrder() {
                             @Override
@@ -146,14 +146,14 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return false;
                             }
                         })),
-                new PlantedBug("no receipt for a write without changes", 180, "noticed a failover",
+                new PlantedBug("no receipt for a write without changes", 120, "noticed a failover",
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public boolean logsUnchangedOutcomes() {
                                 return false;
                             }
                         })),
-                new PlantedBug("fence ends at the commit index", 180, RAN_TWICE,
+                new PlantedBug("fence ends at the commit index", 146, RAN_TWICE,
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public Position endOfFence(Raft core) {
