@@ -21,11 +21,17 @@ final class ObservedMachine implements ChangeFeed.Follower {
     private static final int LINE_CHARS_MAX = 600;
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = ProgramParts.newMachine(storage);
+    private Machine machine = ProgramParts.newMachine(storage);
     private final List<String> events = new ArrayList<>();
     private List<Outcome> outcomes = List.of();
 
     ObservedMachine() {
+        machine.follow(this);
+    }
+
+    /// Replaces the state machine with one that knows only the rows.
+    void restart() {
+        machine = ProgramParts.newMachine(storage);
         machine.follow(this);
     }
 

@@ -1,10 +1,14 @@
 package org.bellwether.server.rules;
 
+import static org.bellwether.server.rules.RecordedForms.addKinds;
+import static org.bellwether.server.rules.RecordedForms.kind;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,11 +20,7 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Read;
 import org.bellwether.api.Step;
 import org.bellwether.api.Upload;
-import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.Payload;
-import org.bellwether.machine.mutation.JournalReader;
-import org.bellwether.machine.mutation.Mutation;
-import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Test;
 class RecordedLogTest {
     private static final int FIRST_RECORDED_VERSION = 4;
     private static final int LAST_RELEASED_VERSION = RulesVersion.V6;
+    /// A restart shows that the program also reads the rows of that version.
+    private static final int ENTRIES_PER_RESTART = 10;
     private static final List<Recording> RECORDINGS = new ArrayList<>();
 
     @BeforeAll
@@ -41,6 +43,7 @@ class RecordedLogTest {
         for (int version = FIRST_RECORDED_VERSION; version <= LAST_RELEASED_VERSION; version++)
             RECORDINGS.add(Recording.read("version-" + version));
         RECORDINGS.add(Recording.read(CoordinationRecorder.LOG));
+        RECORDINGS.add(Recording.read(Version6RareCases.LOG));
     }
 
     @AfterAll
@@ -49,15 +52,21 @@ class RecordedLogTest {
     }
 
     @Test
-    void eachEntryHasTheRecordedEffects() {
+    void eachEntryHasTheRecordedEffects_andEachFormIsRecorded() throws IllegalAccessException {
+        var forms = new RecordedForms();
         for (var recording : RECORDINGS) {
             var machine = new ObservedMachine();
             for (var entry : recording.entries()) {
                 assertEquals(entry.effects(), effects(machine, entry),
                         () -> "The first entry that differs from " + recording.commit() + " is\n"
                                 + entry.source() + "\n");
+                if (machine.metadata().version() >= LAST_RELEASED_VERSION)
+                    forms.add(entry.payload(), machine.rows());
+                if (machine.metadata().appliedIndex() % ENTRIES_PER_RESTART == 0) machine.restart();
             }
         }
+        assertEquals(Set.of(), forms.missing(),
+                "these are in no recorded log of version " + LAST_RELEASED_VERSION + " or later");
     }
 
     private static String effects(ObservedMachine machine, Recording.Entry entry) {
@@ -96,40 +105,20 @@ class RecordedLogTest {
     }
 
     @Test
-    void eachMutationOfTheRulesIsRecorded() {
-        var missing = new TreeSet<String>();
-        addKinds(Mutation.class, missing);
+    void receiptsMembershipsAndFramesAreEncodedAsTheyWereRecorded() throws Exception {
+        assertIterableEquals(inHex(Recording.read(Version6Encodings.NAME).entries()),
+                inHex(Version6Encodings.record()));
+    }
 
-        RECORDINGS.stream().flatMap(recording -> recording.entries().stream())
-                .map(Recording.Entry::payload).filter(MutationPayload::isOne)
-                .filter(payload -> MutationPayload.decode(payload) instanceof MutationPayload.Whole)
-                .map(payload -> new PieceReader(payload, MutationPayload.HEADER_BYTES))
-                .map(JournalReader::new).forEach(mutations -> {
-                    while (mutations.remaining() > 0)
-                        missing.remove(kind(mutations.next()));
-                });
-
-        assertEquals(Set.of(), missing, "these are in no recorded log");
+    private static List<String> inHex(List<Recording.Entry> samples) {
+        return samples.stream()
+                .map(each -> each.source() + ": " + HexFormat.of().formatHex(each.payload()))
+                .toList();
     }
 
     /// Later versions have mutations in place of commands.
     private static Stream<Recording.Entry> commandEntries() {
         return RECORDINGS.getFirst().entries().stream();
-    }
-
-    private static void addKinds(Class<?> type, Set<String> kinds) {
-        // An adapter has the encoding of the type that replaces it.
-        if (type.isAnnotationPresent(Deprecated.class)) return;
-        if (!type.isSealed()) {
-            kinds.add(type.getName());
-            return;
-        }
-        for (var subtype : type.getPermittedSubclasses())
-            addKinds(subtype, kinds);
-    }
-
-    private static String kind(Object part) {
-        return part.getClass().getName() + (part instanceof Enum<?> it ? "." + it.name() : "");
     }
 
     /// Returns the kinds of a command and of all its parts, and the names of its calls.

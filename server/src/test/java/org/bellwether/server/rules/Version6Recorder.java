@@ -22,9 +22,11 @@ import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.BadFrameException;
 
-/// Records the log of version 6: an upgrade with a history, the [CoordinationScenario] with a history
-/// for each prefix, and pops that are kept for redelivery.
+/// Records the log of version 6: an upgrade with a history, the [CoordinationScenario] with a
+/// history for each prefix, and pops that are kept for redelivery. It also records
+/// [Version6RareCases] and [Version6Encodings].
 final class Version6Recorder {
     private static final NodeId NODE = new NodeId(new UUID(1, 2));
     /// `%` stands for a list with redelivery.
@@ -42,14 +44,20 @@ final class Version6Recorder {
     private Version6Recorder() {}
 
     /// @param args the name of the commit, and the directory of the recordings
-    static void main(String[] args) throws IOException {
+    static void main(String[] args) throws IOException, BadFrameException {
         var version6 = new Version6Recorder();
         version6.upgradeWithHistory();
         new CoordinationScenario(version6.recorder).play();
         version6.deleteExpiredKey();
         version6.keepPops();
-        var log = version6.recorder.log();
-        new Recording(args[0], log).write(Path.of(args[1], "version-6.gz"));
+        write(args, "version-6", version6.recorder.log());
+        write(args, Version6RareCases.LOG, Version6RareCases.record());
+        write(args, Version6Encodings.NAME, Version6Encodings.record());
+    }
+
+    private static void write(String[] args, String name, List<Recording.Entry> log)
+            throws IOException {
+        new Recording(args[0], log).write(Path.of(args[1], name + ".gz"));
         log.forEach(entry -> System.out.print(entry.source() + "\n" + entry.effects().indent(4)));
     }
 
