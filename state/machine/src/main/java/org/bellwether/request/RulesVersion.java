@@ -22,6 +22,9 @@ import org.bellwether.api.Upload;
 /// The versions of the rules by which commands change the state. Every program supports all versions
 /// up to its newest one, so that a log has the same effect everywhere. A new version comes into
 /// effect through a log entry, when all nodes support it. A new cluster starts with the newest.
+///
+/// All versions up to 6 are released, and never change. A new format of the log or of a row belongs
+/// to version 7, which stays open to change until release 0.4.0.
 public final class RulesVersion {
     /// The typed commands on strings, and the changes of the membership.
     public static final int V1 = 1;
@@ -33,8 +36,8 @@ public final class RulesVersion {
     /// new command or option needs no new version.
     public static final int V5 = 5;
     /// Entries carry receipts for the writes of other nodes, and pops can keep their elements for
-    /// redelivery.
-    /// The membership has zones, duties and replacements of lost voters.
+    /// redelivery. The membership has zones, duties and replacements of lost voters. Release 0.3.0
+    /// has this version.
     public static final int V6 = 6;
     /// The newest version that this program applies.
     public static final int NEWEST = V6;
