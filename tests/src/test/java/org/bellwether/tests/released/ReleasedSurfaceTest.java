@@ -67,6 +67,26 @@ class ReleasedSurfaceTest {
     }
 
     @Test
+    void optionDefaults() throws Exception {
+        compare("cli-defaults.txt", ConfigurationSurface.optionDefaults());
+    }
+
+    @Test
+    void configFile() throws Exception {
+        compare("config-file.txt", ConfigurationSurface.configFile());
+    }
+
+    @Test
+    void clusterFile(@TempDir Path dir) throws Exception {
+        compare("cluster-file.txt", ConfigurationSurface.clusterFile(dir));
+    }
+
+    @Test
+    void chartValues() throws Exception {
+        compare("chart.txt", ChartSurface.lines());
+    }
+
+    @Test
     void http() throws Exception {
         compare("http.txt", HttpSurface.lines(read("http-requests.txt")));
     }
