@@ -11,12 +11,16 @@ import org.bellwether.tests.harness.BellProgram;
 
 /// The releases so far.
 enum OldRelease {
-    FIRST("0092221"), V0_1_0("26c71001"), V0_2_0("c2066d35");
+    FIRST("0092221"), V0_1_0("26c71001"), V0_2_0("c2066d35"), V0_3_0("a32d54d2");
 
     final String commit;
 
     OldRelease(String commit) {
         this.commit = commit;
+    }
+
+    boolean isAtLeast(OldRelease other) {
+        return compareTo(other) >= 0;
     }
 
     /// Returns the path of the release's jar. The first call on a machine builds it from the history

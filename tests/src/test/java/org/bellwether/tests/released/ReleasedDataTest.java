@@ -1,5 +1,7 @@
 package org.bellwether.tests.released;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,7 +32,6 @@ import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,12 +56,15 @@ class ReleasedDataTest {
     private final Address peer = new Address("127.0.0.1", port + 1);
     private final Address resp = new Address("127.0.0.1", port + 2);
     private final NodeClient client = new NodeClient(List.of(http), Duration.ofSeconds(30));
+    /// Whether the node was killed after it had popped a job, and before it confirmed the pop.
+    private boolean hasKeptPop;
 
     @ParameterizedTest
     @CsvSource({"FIRST, ROCKSDB", "V0_1_0, ROCKSDB", "V0_1_0, MEMORY", "V0_2_0, ROCKSDB",
-            "V0_2_0, MEMORY"})
+            "V0_2_0, MEMORY", "V0_3_0, ROCKSDB", "V0_3_0, MEMORY"})
     void dataDirectoryIsUpgraded(OldRelease release, StorageKind storage) throws Exception {
         unzip(DATA.resolve(release.commit, storage.name().toLowerCase(Locale.ROOT) + ".zip"));
+        hasKeptPop = release.isAtLeast(OldRelease.V0_3_0);
         startAndCheck(release, storage);
         // The second start reads what this version has written.
         startAndCheck(release, storage);
@@ -69,17 +73,19 @@ class ReleasedDataTest {
     @ParameterizedTest
     @EnumSource
     void backupIsRestored(OldRelease release) throws Exception {
-        restore(DATA.resolve(release.commit, "backup").toString());
+        unzip(DATA.resolve(release.commit, "backup.zip"));
+        restore(dir.resolve("backup").toString());
         startAndCheck(release, StorageKind.ROCKSDB);
     }
 
-    @Test
-    void encryptedArchiveIsRestoredWithItsLog() throws Exception {
-        unzip(DATA.resolve(OldRelease.V0_2_0.commit, "archive.zip"));
+    @ParameterizedTest
+    @EnumSource(from = "V0_2_0")
+    void encryptedArchiveIsRestoredWithItsLog(OldRelease release) throws Exception {
+        unzip(DATA.resolve(release.commit, "archive.zip"));
         var key = Files.setPosixFilePermissions(dir.resolve("archive.key"),
                 PosixFilePermissions.fromString("rw-------"));
         restore("--from", dir.resolve("archive").toString(), "--key-file", key.toString());
-        startAndCheck(OldRelease.V0_2_0, StorageKind.ROCKSDB);
+        startAndCheck(release, StorageKind.ROCKSDB);
     }
 
     private void restore(String... source) {
@@ -102,7 +108,8 @@ class ReleasedDataTest {
             }
             assertEquals(YEAR_2100_MILLIS, redis.pexpireTime("date"));
             HALVES.forEach(half -> checkCollectionsAndScripts(redis, half));
-            if (release != OldRelease.V0_1_0) checkLeasesAndHistory();
+            if (release.isAtLeast(OldRelease.V0_2_0)) checkLeasesAndHistory();
+            if (release.isAtLeast(OldRelease.V0_3_0)) checkLargeRowsAndRedelivery(redis);
         }
     }
 
@@ -156,6 +163,16 @@ class ReleasedDataTest {
         assertEquals("first",
                 get("/v1/kv/config/half?at=" + NodeJson.number(newest, "create_revision"))
                         .get("value"));
+    }
+
+    private void checkLargeRowsAndRedelivery(Jedis redis) {
+        for (var half : HALVES)
+            assertArrayEquals(new byte[2_200_000],
+                    redis.hget(half + ":large", "field").getBytes(UTF_8));
+        assertEquals(Map.of("redeliver-prefixes", "jobs:"), redis.configGet("redeliver-prefixes"));
+        if (!hasKeptPop) return;
+        Await.until("the popped job to return", () -> redis.llen("jobs:kept") > 1);
+        assertEquals(List.of("a", "b"), redis.lrange("jobs:kept", 0, -1));
     }
 
     private Map<?, ?> get(String target) {

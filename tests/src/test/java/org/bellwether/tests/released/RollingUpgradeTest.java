@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -130,13 +131,13 @@ class RollingUpgradeTest {
     /// Each node leads in turn, while one, two and all of them have today's program, and on
     /// the way back.
     @ParameterizedTest
-    @ValueSource(strings = {"rocksdb", "memory"})
-    void leasesHistoryAndIdempotencyKeysWorkInAMixedCluster(String storage) {
-        create(OldRelease.V0_2_0, "--storage", storage);
+    @CsvSource({"V0_2_0, rocksdb", "V0_2_0, memory", "V0_3_0, rocksdb", "V0_3_0, memory"})
+    void leasesHistoryAndIdempotencyKeysWorkInAMixedCluster(OldRelease release, String storage) {
+        create(release, "--storage", storage);
         var application = new CoordinatingApplication(node -> address(node, 0));
 
         for (var program : List.<Function<String[], BellProcess>>of(BellProcess::start,
-                OldRelease.V0_2_0::start)) {
+                release::start)) {
             for (int node : NODES) {
                 restart(node, program);
                 for (int leader : NODES) {
