@@ -40,6 +40,10 @@ public final class Gateway implements AutoCloseable {
         this.address = address;
     }
 
+    Address address() {
+        return address;
+    }
+
     public static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
     }
