@@ -1,0 +1,209 @@
+package org.bellwether.archive.backups;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.machine.MutationPayload;
+import org.bellwether.machine.mutation.JournalReader;
+import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.mutation.PieceReader;
+import org.bellwether.node.LocalCluster;
+import org.bellwether.node.NodeStore;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.loop.ThreadLoop;
+import org.bellwether.raft.Entry;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// One node uploads to a directory. The schedule is so slow that only requests cause uploads.
+@Timeout(120)
+class BackupServiceTest {
+    private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+    private Path location;
+    private LocalCluster cluster;
+    private NodeStore store;
+    private BackupService service;
+
+    @BeforeEach
+    void start(@TempDir Path nodes, @TempDir Path backups) throws Exception {
+        location = backups;
+        cluster = new LocalCluster(nodes, RedisCommands.ALL, 1,
+                ClusterConfig.DEFAULT.withElectionTimeout(Duration.ofSeconds(15)),
+                MaintenanceConfig.DEFAULT, RulesVersion.NEWEST, _ -> new ThreadLoop(loop));
+        cluster.awaitReady();
+        store = cluster.leader().node.store();
+        service = new BackupService(store, store.committedLog(), loop);
+        loop.execute(() -> service.start(store));
+        put("first");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        service.close();
+        cluster.close();
+        loop.shutdownNow();
+    }
+
+    @Test
+    void syncUploadsEveryAcknowledgedWrite() throws IOException {
+        scheduleAndSync();
+        put("second");
+        sync();
+
+        assertRestored("first", "second");
+    }
+
+    @Test
+    void orderlyStopUploadsTheLastWrites() throws IOException {
+        scheduleAndSync();
+        service.close();
+        put("last");
+
+        onLoop(() -> Objects.requireNonNull(service.finalUpload())).start(index -> {
+            var entries = new CompletableFuture<List<Entry>>();
+            loop.execute(() -> store.committedLog().read(index, entries::complete));
+            return entries.join();
+        }).join();
+
+        assertRestored("first", "last");
+    }
+
+    @Test
+    void endOfTheScheduleUploadsTheLastWrites() throws IOException {
+        scheduleAndSync();
+        put("last");
+        change(_ -> null);
+        // The service follows the note in a task, which is queued before this write.
+        put("unscheduled");
+        service.close();
+
+        assertRestored("first", "last");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"full-*", "log-*"})
+    void lostObjectsAreNoticed_andANewBackupReplacesThem(String pattern) throws IOException {
+        scheduleAndSync();
+        put("second");
+        sync();
+        try (var objects = Files.newDirectoryStream(clusterDirectory(), pattern)) {
+            for (var object : objects)
+                Files.delete(object);
+        }
+
+        sync();
+        awaitHealth(BackupHealth.HEALTHY);
+
+        assertRestored("first", "second");
+    }
+
+    @Test
+    void failingLocationStopsNoWrite_andGetsThemAllLater() throws IOException {
+        var obstacle = Files.createFile(clusterDirectory());
+        schedule();
+        awaitHealth(BackupHealth.FAILING);
+        put("second");
+
+        Files.delete(obstacle);
+        change(BackupNote.requesting(store));
+        sync();
+        awaitHealth(BackupHealth.HEALTHY);
+
+        assertRestored("first", "second");
+    }
+
+    private <T> T onLoop(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, loop).join();
+    }
+
+    private Path clusterDirectory() {
+        return location.resolve(onLoop(() -> store.cluster().id()).toString());
+    }
+
+    private void put(String key) {
+        cluster.leader().store
+                .write(new Command.Put(Bytes.utf8(key), Bytes.EMPTY), LocalCluster.TIMEOUT).join()
+                .orThrow();
+    }
+
+    private void change(BackupNote.Edit edit) {
+        var done = new CompletableFuture<Outcome>();
+        loop.execute(() -> BackupNote.change(store, edit, LocalCluster.TIMEOUT,
+                (outcome, _) -> done.complete(outcome)));
+        done.join().orThrow();
+    }
+
+    private void schedule() {
+        change(BackupNote.scheduling(BackupSchedule
+                .of(Map.of("to", location.toString(), "every", "36500d", "log_every", "1d")),
+                store));
+    }
+
+    private void scheduleAndSync() {
+        schedule();
+        awaitHealth(BackupHealth.HEALTHY);
+        sync();
+    }
+
+    private void sync() {
+        change(BackupNote.syncing(store));
+        await("the sync", note -> !note.isSyncing());
+    }
+
+    private void awaitHealth(BackupHealth health) {
+        await(health.label() + " backups", note -> note.health(store.cluster().id()) == health);
+    }
+
+    private void await(String what, Predicate<BackupNote> condition) {
+        LocalCluster.await(what, () -> onLoop(
+                () -> condition.test(Objects.requireNonNull(BackupNote.of(store.settings())))));
+    }
+
+    /// Checks that each key is in the newest backup, or is written by an entry after it.
+    private void assertRestored(String... keys) throws IOException {
+        var missing = new TreeSet<>(List.of(keys));
+        try (var point = RestorePoint.find(
+                new RestorePoint.Wish(new ArchiveLocation.Folder(location), null, null, null))) {
+            point.readRows((key, _) -> missing.remove(key.toUtf8()));
+            point.readEntries(_ -> 0, entry -> missing.removeAll(keysPutBy(entry)));
+        }
+        assertEquals(Set.of(), missing, "keys that the archive lacks");
+    }
+
+    private static List<String> keysPutBy(Entry entry) {
+        var keys = new ArrayList<String>();
+        if (MutationPayload.isOne(entry.payload())
+                && MutationPayload.decode(entry.payload()) instanceof MutationPayload.Whole whole) {
+            var mutations = new JournalReader(new PieceReader(whole.payload(), whole.start()));
+            while (mutations.remaining() > 0)
+                if (mutations.next() instanceof Mutation.Put it) keys.add(it.key().key().toUtf8());
+        }
+        return keys;
+    }
+}
