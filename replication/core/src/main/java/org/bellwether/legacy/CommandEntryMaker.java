@@ -38,9 +38,7 @@ final class CommandEntryMaker implements EntryMaker {
     @Override
     public boolean appendWrites(Raft core, boolean onlyForwarded, @Nullable ReservedSpace reserve) {
         var inbox = parts.inbox();
-        // These entries have no receipts. A replica that asks for one has applied the upgrade, and
-        // this node is about to.
-        if (inbox.contains(write -> write.id.wantsReceipt())) return false;
+        if (inbox.contains(write -> parts.safeguards().awaitsUpgrade(write.id))) return false;
         int waiting = inbox.size();
         var turn = beginTurn(core.last().index());
         var stamp = leading.stamp();

@@ -185,7 +185,7 @@ public final class Node {
                 manyParts, shutdown, reads,
                 waits,
                 broadcast, maintenance, views, delays);
-        this.preference = new LeaderPreference(settings, store);
+        this.preference = new LeaderPreference(settings, store, replaceable.voters());
     }
 
     /// Returns the node's interface for clients.

@@ -22,6 +22,7 @@ public final class LeaderPreference {
     private final NodeId self;
     private final Duration timeout;
     private final KeyValueStore store;
+    private final VoterRules rules;
     private boolean wantsToLead;
     private boolean isAsking;
     private int waitHeartbeats = WAIT_HEARTBEATS_MIN;
@@ -30,10 +31,11 @@ public final class LeaderPreference {
     private long heartbeats;
     private long lastCommitIndex;
 
-    public LeaderPreference(NodeSettings settings, KeyValueStore store) {
+    public LeaderPreference(NodeSettings settings, KeyValueStore store, VoterRules rules) {
         this.self = settings.self();
         this.timeout = settings.cluster().electionTimeout();
         this.store = store;
+        this.rules = rules;
         this.wantsToLead = settings.joinRecord().self().placement().isPreferredLeader();
     }
 
@@ -64,8 +66,7 @@ public final class LeaderPreference {
 
     private void answered(Outcome outcome) {
         isAsking = false;
-        // A request that did not get through the queues has paused nothing, so the next heartbeat repeats it.
-        if (outcome instanceof Outcome.Overloaded) return;
+        if (rules.repeatsRequestToLead(outcome)) return;
         heartbeats = 0;
         waitHeartbeats = Math.min(2 * waitHeartbeats, WAIT_HEARTBEATS_MAX);
     }

@@ -3,8 +3,10 @@ package org.bellwether.node.membership;
 import java.util.Comparator;
 import java.util.List;
 import org.bellwether.api.Member;
+import org.bellwether.api.Outcome;
 
-/// Decides which members should vote. It is not final, so that the simulation can plant a bug in each rule.
+/// Decides which members should vote and lead. It is not final, so that the simulation can plant a
+/// bug in each rule.
 public class VoterRules {
     public boolean mayVote(Member member) {
         return !member.placement().isStandby();
@@ -14,6 +16,12 @@ public class VoterRules {
     /// all are ready, and the cluster then needs this one's vote.
     public boolean awaitsVote(Member self) {
         return self.replaces() != null;
+    }
+
+    /// Whether a preferred leader repeats its request to lead at the next heartbeat. A request that
+    /// did not get through the queues has paused no writes.
+    public boolean repeatsRequestToLead(Outcome outcome) {
+        return outcome instanceof Outcome.Overloaded;
     }
 
     /// Counts the pairs of voters that share a zone. Nodes without a zone share one.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public interface LegacyWrites {
     /// The parts of the node with which an [EntryMaker] works.
     record LeaderParts(LocalState state, Limits limits, NodeContext context, Inbox inbox,
-            AppendedWrites appended) {}
+            AppendedWrites appended, WriteSafeguards safeguards) {}
 
     EntryMaker entryMaker(LeaderParts parts, LeaderTerm leading);
 

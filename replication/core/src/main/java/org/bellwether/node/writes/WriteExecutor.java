@@ -98,7 +98,8 @@ final class WriteExecutor implements EntryMaker {
         this.leading = leading;
         this.log = new LayeredLog(parts.state, context, core, parts.safeguards, parts.eviction);
         this.space = new SpaceCheck(context, storage);
-        this.leases = new LeaseTimers(machine, new LeaseClock(loop::nanoTime, parts.wallMillis),
+        var confirmingMillis = parts.safeguards.confirmingMillis(loop::nanoTime, parts.wallMillis);
+        this.leases = new LeaseTimers(machine, new LeaseClock(loop::nanoTime, confirmingMillis),
                 parts.safeguards);
         this.uploads = new UploadTurn(parts.inbox, this::rest);
         this.receipts = new ReceiptWriter(parts.settings.limits());

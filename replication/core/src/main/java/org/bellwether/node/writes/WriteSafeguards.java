@@ -1,9 +1,11 @@
 package org.bellwether.node.writes;
 
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
@@ -34,6 +36,17 @@ public class WriteSafeguards {
     /// Whether a new leader shortens that time to what a [LeaseHandover] reports.
     public boolean inheritsLeaseTimes() {
         return true;
+    }
+
+    /// Returns the clock that tells a stall from a jump of the monotonic clock; see [LeaseClock].
+    public LongSupplier confirmingMillis(LongSupplier monotonicNanos, LongSupplier wallMillis) {
+        return wallMillis;
+    }
+
+    /// Whether this write must stay out of the entries of version 4, which have no receipts. A
+    /// replica that asks for one has applied the upgrade, and the leader is about to.
+    public boolean awaitsUpgrade(RequestId write) {
+        return write.wantsReceipt();
     }
 
     /// Whether an entry has receipts for the earlier writes that have changed nothing too.

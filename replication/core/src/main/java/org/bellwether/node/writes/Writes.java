@@ -114,7 +114,8 @@ public final class Writes {
         this.sent = sent;
         this.replies = new ForwardReplies(context);
         this.legacy = legacy;
-        this.legacyParts = new LegacyWrites.LeaderParts(state, limits, context, inbox, appended);
+        this.legacyParts = new LegacyWrites.LeaderParts(state, limits, context, inbox, appended,
+                safeguards);
         this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
                 appended, unchanged, replies, safeguards, eviction, platform.wallMillis());
         this.leaseHandover = new LeaseHandover(self, context);
