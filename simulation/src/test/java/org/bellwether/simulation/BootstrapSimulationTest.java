@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BootstrapSimulationTest {
     private static final long FIRST = Long.getLong("simulation.seed", 1);
     private static final int SEEDS = Integer.getInteger("bootstrap.seeds", 1_000);
-    private static final int SEARCH_MAX = 10_000;
+    /// A run takes less than a millisecond, and one in a thousand finds the rarest bug.
+    private static final int SEARCH_MAX = 50_000;
 
     @Test
     void lostDisksAndPartitionsLeadToNoSecondCluster() {
@@ -33,7 +34,7 @@ class BootstrapSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    @Tag("long")
+    @Tag("integration")
     void plantedBugIsFoundAndTheRealCodePasses(BootstrapBug bug) {
         for (long seed = 1; seed <= SEARCH_MAX; seed++) {
             var violation = new BootstrapSimulation(seed, bug).run().violation();
