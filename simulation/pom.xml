@@ -45,30 +45,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <properties>
-    <tests.searches>convict</tests.searches>
-  </properties>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludedGroups>${tests.searches},${tests.excluded}</excludedGroups>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
-  <profiles>
-    <!-- Finds the first seed that detects each planted bug, and prints the number of seeds tried. -->
-    <profile>
-      <id>convict</id>
-      <properties>
-        <groups>convict</groups>
-        <tests.searches>none</tests.searches>
-        <!-- Thousands of similar runs: C2 pays off. -->
-        <tests.compiler/>
-      </properties>
-    </profile>
-  </profiles>
 </project>

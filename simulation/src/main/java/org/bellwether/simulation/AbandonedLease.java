@@ -27,6 +27,14 @@ record AbandonedLease(World world, Chance chance, List<SimulatedNode> nodes) {
 
     void check() {
         check(chance.percent(60), STALL);
+        checkElection();
+    }
+
+    void checkHandovers() {
+        check(true, STALL);
+    }
+
+    void checkElection() {
         check(false, PAUSE);
     }
 

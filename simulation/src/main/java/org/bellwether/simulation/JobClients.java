@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -45,6 +46,7 @@ final class JobClients {
     private final SortedSet<String> unstarted = new TreeSet<>();
     private final Set<String> started = new HashSet<>();
     private @Nullable SimulatedNode stopping;
+    private @Nullable Predicate<SimulatedNode> scriptedFault;
     private boolean isConfigured;
     private boolean injectsFaults;
     private boolean isStopped;
@@ -71,10 +73,18 @@ final class JobClients {
         if (isHealthy) operate();
     }
 
+    /// Makes one worker lose a job between its reply and its start.
+    ///
+    /// @param fault gets the worker's node; returns false to wait for another worker
+    void dropNextJob(Predicate<SimulatedNode> fault) {
+        scriptedFault = fault;
+    }
+
     /// The workers continue.
     void stop() {
         isStopped = true;
         injectsFaults = false;
+        scriptedFault = null;
     }
 
     /// Whether all jobs have started, and none can return. The workers end then.
@@ -212,6 +222,10 @@ final class JobClients {
         }
 
         private void receive(String reply, SimulatedNode second) {
+            if (!isClosed && scriptedFault != null && scriptedFault.test(host)) {
+                scriptedFault = null;
+                close();
+            }
             if (!isClosed && injectsFaults && chance.percent(1)) {
                 // The worker fails to record its job there.
                 if (chance.percent(30)) {

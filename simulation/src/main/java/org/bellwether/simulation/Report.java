@@ -7,10 +7,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param plan      the settings that the seed chose
 /// @param violation the first violation; null if there is none
+/// @param missedStep the step of its scenario that the run did not reach; null if there is none
 /// @param isVoid    whether the run had too few writes to prove anything
 /// @param digest    of the whole trace: equal runs have equal digests
 /// @param lines     the end of the trace, or all of it
-public record Report(long seed, String plan, @Nullable String violation, boolean isVoid,
+public record Report(long seed, String plan, @Nullable String violation,
+        @Nullable String missedStep,
+        boolean isVoid,
         long digest, long events, long virtualNanos, FaultCounts counts, List<String> lines) {
 
     public boolean isClean() {
@@ -23,6 +26,8 @@ public record Report(long seed, String plan, @Nullable String violation, boolean
         text.append("seed ").append(seed).append(": ")
                 .append(violation == null ? "clean" : violation).append('\n');
         text.append("settings: ").append(plan).append('\n');
+        if (violation == null && missedStep != null)
+            text.append("the scenario ended before this step: ").append(missedStep).append('\n');
         text.append("faults and rare events: ").append(counts).append('\n');
         text.append("trace %016x, %d events in %.3f virtual seconds%n".formatted(digest, events,
                 virtualNanos / 1e9));

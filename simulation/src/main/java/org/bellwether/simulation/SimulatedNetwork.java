@@ -287,6 +287,10 @@ final class SimulatedNetwork {
         }
     }
 
+    Interception interception() {
+        return interception;
+    }
+
     void intercept(Interception by) {
         interception = by;
     }

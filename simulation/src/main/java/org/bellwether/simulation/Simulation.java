@@ -2,6 +2,7 @@ package org.bellwether.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -14,6 +15,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.raft.Membership;
+import org.bellwether.simulation.Scenario.Option;
 import org.bellwether.simulation.history.Linearizability;
 import org.bellwether.simulation.history.Operation;
 import org.bellwether.simulation.history.RevisionOrder;
@@ -32,22 +34,7 @@ public final class Simulation {
     private static final long STEP = 10 * World.MILLI;
     private static final int LINES_KEPT = 120;
     private static final int APPLIED_MIN = 15;
-    /// Clients send programs in one of this many runs.
-    private static final int PROGRAM_SEEDS = 6;
-    /// Clients use collections in one of this many runs, instead of accounts and pipelines.
-    private static final int COLLECTION_SEEDS = 8;
-    /// One in this many seeds has a cache, unless it has collections.
-    private static final int CACHE_SEEDS = 7;
-    /// One in this many seeds has transactions, watches and leases, unless it has collections or a cache.
-    private static final int TXN_SEEDS = 5;
-    /// One in this many seeds has a job queue, unless it has one of the above. A third of them have no faults.
-    private static final int JOB_SEEDS = 11;
-    /// One in this many seeds has clients that accept no error, unless it has collections or a cache.
-    private static final int FAILOVER_SEEDS = 3;
-    /// One in this many seeds has a cache, transactions, watches, leases and a job queue together, unless
-    /// it has collections.
-    private static final int MIXED_SEEDS = 19;
-    /// One of this many runs with collections goes on until the pieces of abandoned uploads have expired.
+    /// One of this many runs with collections goes on until abandoned uploads have expired.
     private static final int UPLOAD_SEEDS = 5;
     /// In one of this many runs with random faults, the nodes have zones and duties.
     private static final int ZONE_SEEDS = 10;
@@ -72,6 +59,8 @@ public final class Simulation {
     private final @Nullable TxnClients txnClients;
     private final @Nullable LeaseClients leaseClients;
     private final @Nullable JobClients jobClients;
+    private final Set<ClientKind> clientKinds;
+    private final ScriptedCluster scripted;
     private final boolean isHealthy;
 
     /// Runs one seed with the real parts.
@@ -124,9 +113,8 @@ public final class Simulation {
             var node = new SimulatedNode(site, i, cluster, machine,
                     new NodeDisks(disk, tables), clock);
             if (i < plan.nodes()) node.bootstrap(JoinRecord.of(members.get(i)), bootstrap);
-            if (plan.scenario() == Scenario.Kind.ZONES
-                    || plan.scenario() == Scenario.Kind.NONE
-                            && Math.floorMod(seed, ZONE_SEEDS) == 8)
+            if (plan.has(Option.ZONES)
+                    || (plan.scenario() == null && Math.floorMod(seed, ZONE_SEEDS) == 8))
                 node.place(ZoneDrill.placementOf(i));
             nodes.add(node);
             clocks.add(clock);
@@ -135,8 +123,8 @@ public final class Simulation {
                 plan.meanNanosBetweenFaults());
         this.workload = new Workload(world, chance.split(), nodes, invariants, plan.mix());
         var language = wiring.language();
-        if (language == null && Math.floorMod(seed, PROGRAM_SEEDS) == PROGRAM_SEEDS - 1)
-            workload.usePrograms();
+        this.clientKinds = ClientKind.of(seed, plan);
+        if (language == null && has(ClientKind.PROGRAMS)) workload.usePrograms();
         var ofAccounts = chance.split();
         this.pipelines = new Pipelines(world, chance.split(), nodes);
         this.wallClocks = new WallClocks(world, chance.split(), clocks);
@@ -144,53 +132,40 @@ public final class Simulation {
         this.programClients = language == null
                 ? null
                 : new ProgramClients(world, chance.split(), nodes, language);
-        this.collectionClients = usesCollections(seed)
+        this.collectionClients = has(ClientKind.COLLECTIONS)
                 ? new CollectionClients(world, chance.split(), nodes, invariants.tables(),
                         wallClocks)
                 : null;
-        boolean isMixed = collectionClients == null && plan.scenario() == Scenario.Kind.NONE
-                && plan.versions().equals(ProgramVersions.NEWEST)
-                && Math.floorMod(seed, MIXED_SEEDS) == 17;
-        this.cacheClients = isMixed
-                || collectionClients == null && Math.floorMod(seed, CACHE_SEEDS) == 3
-                        ? new CacheClients(world, chance.split(), nodes)
-                        : null;
-        this.failoverClients = collectionClients == null && cacheClients == null
-                && Math.floorMod(seed, FAILOVER_SEEDS) == 0
-                        ? new FailoverClients(world, chance.split(), nodes)
-                        : null;
-        boolean hasTxns = isMixed || collectionClients == null && cacheClients == null
-                && plan.versions().equals(ProgramVersions.NEWEST)
-                && Math.floorMod(seed, TXN_SEEDS) == 2;
+        this.cacheClients = has(ClientKind.CACHE)
+                ? new CacheClients(world, chance.split(), nodes)
+                : null;
+        this.failoverClients = has(ClientKind.FAILOVER)
+                ? new FailoverClients(world, chance.split(), nodes)
+                : null;
+        boolean hasTxns = has(ClientKind.TRANSACTIONS);
         this.txnClients = hasTxns ? new TxnClients(world, chance.split(), nodes) : null;
         this.leaseClients = hasTxns ? new LeaseClients(world, chance.split(), nodes) : null;
-        boolean hasJobs = isMixed || collectionClients == null && cacheClients == null && !hasTxns
-                && plan.scenario() == Scenario.Kind.NONE && Math.floorMod(seed, JOB_SEEDS) == 9;
-        this.isHealthy = hasJobs && !isMixed && seed % 3 == 0;
+        this.isHealthy = has(ClientKind.HEALTHY_JOBS);
+        boolean hasJobs = isHealthy || has(ClientKind.JOBS);
         this.jobClients = hasJobs ? new JobClients(world, chance.split(), nodes, isHealthy) : null;
+        this.scripted = new ScriptedCluster(site, nodes, chance.split(),
+                new ScriptedCluster.DirectedClients(workload, jobClients));
     }
 
-    private static boolean usesCollections(long seed) {
-        return Math.floorMod(seed + 2, COLLECTION_SEEDS) == 0;
+    private boolean has(ClientKind kind) {
+        return clientKinds.contains(kind);
     }
 
     private Report run() {
         if (isHealthy) network.stopFaults();
         for (var node : nodes)
             world.after(node.index() * World.MILLI, node::start);
-        boolean playsFirst = plan.scenario() == Scenario.Kind.RETURNING_LEADER;
-        if (playsFirst) play(plan.scenario());
-        startClients();
-        world.runUntil(world.now() + World.SECOND);
-        if (plan.scenario() == Scenario.Kind.NONE) {
-            if (!isHealthy) faultInjector.start();
-            if (jobClients != null) jobClients.disturb();
-            // Runs with collections are shorter, so that they take no more processor time.
-            int thirds = collectionClients == null ? 3 : 2;
-            world.runUntil(World.SECOND + plan.faultNanos() * thirds / 3);
-        } else if (!playsFirst) {
-            play(plan.scenario());
-        }
+        var scenario = plan.scenario();
+        String missedStep = null;
+        if (scenario == null)
+            injectRandomFaults();
+        else
+            missedStep = play(scenario);
         faultInjector.stop();
         if (jobClients != null) jobClients.stop();
         wallClocks.stop();
@@ -212,35 +187,41 @@ public final class Simulation {
         if (world.violation() == null && leaseClients != null)
             new AbandonedLease(world, new Chance(seed), nodes).check();
         long applied = world.counts().get(FaultCounts.Kind.WRITES_APPLIED);
-        return new Report(seed, plan.toString(), world.violation(), applied < APPLIED_MIN,
+        return new Report(seed, plan.toString(), world.violation(), missedStep,
+                applied < APPLIED_MIN,
                 trace.digest(), world.events(), world.now(), world.counts(), trace.lines());
     }
 
     private void startClients() {
-        workload.start();
-        if (collectionClients == null) {
-            accounts.start();
-            pipelines.start();
-        } else {
-            collectionClients.start(faultInjector::largeWriteBegins);
-        }
+        if (has(ClientKind.REGISTERS)) workload.start();
+        if (has(ClientKind.ACCOUNTS)) accounts.start();
+        if (has(ClientKind.PIPELINES)) pipelines.start();
+        if (collectionClients != null) collectionClients.start(faultInjector::largeWriteBegins);
         if (failoverClients != null) failoverClients.start();
         if (programClients != null) programClients.start();
         if (cacheClients != null) cacheClients.start();
         if (txnClients != null) txnClients.start();
         if (leaseClients != null) leaseClients.start();
         if (jobClients != null) jobClients.start();
+        world.runUntil(world.now() + World.SECOND);
     }
 
-    private void play(Scenario.Kind kind) {
-        if (kind == Scenario.Kind.ZONES) {
-            new ZoneDrill(world, new Chance(seed), network, nodes, invariants).play();
-            return;
-        }
-        var scenario = new Scenario(world, network, nodes, invariants);
-        scenario.play(kind);
-        while (!scenario.isOver() && world.violation() == null)
-            world.runUntil(world.now() + STEP);
+    private void injectRandomFaults() {
+        startClients();
+        if (!isHealthy) faultInjector.start();
+        if (jobClients != null) jobClients.disturb();
+        // Runs with collections are shorter, so that they take no more processor time.
+        int thirds = collectionClients == null ? 3 : 2;
+        world.runUntil(World.SECOND + plan.faultNanos() * thirds / 3);
+    }
+
+    /// Returns the step that the script did not reach, or null.
+    private @Nullable String play(Scenario scenario) {
+        if (plan.isControlled()) wallClocks.stop();
+        if (!scenario.has(Option.LATE_CLIENTS)) startClients();
+        String missedStep = scripted.play(scenario);
+        if (scenario.has(Option.LATE_CLIENTS)) startClients();
+        return missedStep;
     }
 
     private void requireProgress() {
@@ -291,7 +272,7 @@ public final class Simulation {
                 .filter(node -> node.isReady() && mustMakeProgress(node)).toList());
         await(deadline, "all collections are read", clients::isIdle);
         var tables = invariants.tables();
-        if (Math.floorMod(seed / COLLECTION_SEEDS, UPLOAD_SEEDS) == 0)
+        if (plan.isControlled() || Math.floorMod(seed, UPLOAD_SEEDS) == 1)
             deadline += awaitRemovalOfUploads();
         await(deadline, "deleted collections are gone, and all nodes have equal tables",
                 () -> !tables.isAnythingExpiring() && !BlockRules.hasGarbage(tables.rows())

@@ -1,12 +1,16 @@
 package org.bellwether.simulation;
 
 import java.time.Duration;
+import java.util.List;
 import org.bellwether.api.Limits;
 import org.bellwether.disk.Disk;
 import org.bellwether.log.LogConfig;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.config.Slicing;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.simulation.Scenario.Option;
+import org.jspecify.annotations.Nullable;
 
 /// The settings that a seed chooses before a run begins. Times and sizes are small, so a short run
 /// reaches states that a real cluster reaches in weeks: every buffer overflows, and every file
@@ -15,30 +19,38 @@ import org.bellwether.node.config.Slicing;
 /// @param nodes      founding nodes of the cluster
 /// @param outsiders  nodes that may join later
 /// @param leaseReads whether lease reads are on from the beginning
-/// @param scenario   played instead of random faults; usually NONE
+/// @param scenario   played instead of random faults; usually null
 record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosBetweenFaults,
         ClusterConfig config, MaintenanceConfig maintenance,
         Limits limits, LogConfig logConfig, SimulatedNetwork.Weather weather, Workload.Mix mix,
         int diskMicros, int clockDriftPerMille, boolean leaseReads,
-        ProgramVersions versions, Scenario.Kind scenario) {
-    private static final int KIB = 1024;
-    private static final int VALUE_BYTES_MAX = 2 * KIB;
-    private static final int FAR_MICROS = 35_000;
+        ProgramVersions versions, @Nullable Scenario scenario) {
+    /// The scenarios that a seed can choose.
+    static final List<Scenario> SCENARIOS = List.of(SnapshotScenarios.SNAPSHOT_OVERTAKEN,
+            SnapshotScenarios.LATE_SYNC_REPORT, LeadershipScenarios.CANDIDATE_WITHOUT_REPLIES,
+            SnapshotScenarios.REPAIR_FROM_BEHIND, LeadershipScenarios.RETURNING_LEADER,
+            SnapshotScenarios.RECEIPT_IN_SNAPSHOT, ZoneDrill.SCENARIO);
 
-    /// @param wanted the scenario; with NONE, one in twenty runs plays a random one
-    static SimulationPlan of(Chance chance, Scenario.Kind wanted) {
-        var scenarios = Scenario.Kind.values();
-        var scenario = wanted == Scenario.Kind.NONE && chance.percent(5)
-                ? scenarios[chance.between(1, scenarios.length - 1)]
+    private static final int KIB = 1024;
+    static final int VALUE_BYTES_MAX = 2 * KIB;
+    private static final int FAR_MICROS = 35_000;
+    private static final int LONG_QUEUE = 256;
+
+    /// @param wanted the scenario; with null, one in twenty runs plays a random one
+    static SimulationPlan of(Chance chance, @Nullable Scenario wanted) {
+        if (wanted != null && !wanted.has(Option.RANDOM_CONDITIONS))
+            return controlled(chance, wanted);
+        var scenario = wanted == null && chance.percent(5)
+                ? SCENARIOS.get(chance.below(SCENARIOS.size())).with(Option.RANDOM_CONDITIONS)
                 : wanted;
-        boolean plays = scenario != Scenario.Kind.NONE;
-        int nodes = plays ? scenario.nodes : nodes(chance);
+        boolean plays = scenario != null;
+        int nodes = scenario != null ? scenario.nodes() : nodes(chance);
         var weather = weather(chance);
         int slowness = weather.delayMicrosMax() < FAR_MICROS ? 1 : 4;
         long harm = (long) slowness * chance.between(3, 9) * World.SECOND;
         long between = (long) slowness * chance.between(60, 900) * World.MILLI;
         var versions = plays ? ProgramVersions.NEWEST : ProgramVersions.of(chance);
-        var maintenance = plays ? maintenanceOf(scenario) : maintenance(chance);
+        var maintenance = scenario != null ? maintenanceOf(scenario) : maintenance(chance);
         if (versions.upgrades()) {
             maintenance = maintenance
                     .withUpgradeAfter(Duration.ofMillis(chance.between(100, 1_000)));
@@ -46,9 +58,32 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
         return new SimulationPlan(nodes,
                 plays || chance.percent(50) ? 0 : chance.between(1, 3), harm,
                 between, config(chance, scenario),
-                maintenance, limits(chance), logConfig(chance), weather, mix(chance),
+                maintenance, limits(chance, false), logConfig(chance), weather, mix(chance),
                 chance.between(50, 1_500), chance.percent(30) ? chance.between(-60, 60) : 0,
                 chance.percent(50), versions, scenario);
+    }
+
+    /// Leaves to the seed only those settings that cannot keep the script from its situation.
+    private static SimulationPlan controlled(Chance chance, Scenario scenario) {
+        var weather = new SimulatedNetwork.Weather(0, 0, 0,
+                scenario.has(Option.SLOW_NETWORK) ? 3 * FAR_MICROS : chance.between(2_000, 4_000));
+        var mix = new Workload.Mix(5, 2, 8_000, 40, 50, 10, 10, VALUE_BYTES_MAX, 1_000);
+        var versions = scenario.has(Option.VERSION_4)
+                ? new ProgramVersions(RulesVersion.V4, RulesVersion.NEWEST)
+                : ProgramVersions.NEWEST;
+        return new SimulationPlan(scenario.nodes(), 0, 0, 0, config(chance, scenario),
+                maintenanceOf(scenario), limits(chance, true),
+                new LogConfig(2 * Disk.BLOCK_BYTES, 4 * KIB, 4 * KIB), weather, mix,
+                chance.between(300, 1_000), 0, true, versions, scenario);
+    }
+
+    /// Whether the scenario chooses the network, the limits and the clients.
+    boolean isControlled() {
+        return scenario != null && !scenario.has(Option.RANDOM_CONDITIONS);
+    }
+
+    boolean has(Option option) {
+        return scenario != null && scenario.has(option);
     }
 
     /// Half of the processes run nearly all work on collections off the loop, and send writes of some
@@ -71,17 +106,20 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
         };
     }
 
-    private static ClusterConfig config(Chance chance, Scenario.Kind scenario) {
-        // A disk that reports late must not stop its node before the scenario is over.
-        int patienceFactor = scenario == Scenario.Kind.LATE_SYNC_REPORT ? 10 : 1;
+    private static ClusterConfig config(Chance chance, @Nullable Scenario scenario) {
+        int patienceFactor = scenario != null && scenario.has(Option.LONG_DISK_TIMEOUT) ? 10 : 1;
         return new ClusterConfig(Duration.ofMillis(10),
                 Duration.ofMillis(chance.between(2, 5) * 10L),
                 Duration.ofMillis(chance.between(25, 40) * 10L),
                 Duration.ofMillis(chance.between(1, 6) * 10L),
                 Duration.ofMillis((long) patienceFactor * chance.between(1_500, 4_000)),
-                chance.percent(50) || scenario == Scenario.Kind.ZONES
-                        ? Duration.ZERO
-                        : Duration.ofMillis(chance.between(500, 3_000)));
+                deadAfter(chance, scenario));
+    }
+
+    private static Duration deadAfter(Chance chance, @Nullable Scenario scenario) {
+        if (scenario != null)
+            return Duration.ofSeconds(scenario.has(Option.DEAD_VOTER_REPLACEMENT) ? 1 : 0);
+        return chance.percent(50) ? Duration.ZERO : Duration.ofMillis(chance.between(500, 3_000));
     }
 
     /// In a third of the runs, logs are not compacted.
@@ -97,24 +135,23 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
                 chance.percent(50) ? 0 : (long) chance.between(20, 400) * KIB);
     }
 
-    /// Logs are compacted soon: at once, or after two seconds if a node that is behind still needs
-    /// the entries.
-    private static MaintenanceConfig maintenanceOf(Scenario.Kind scenario) {
-        var keepTime = scenario == Scenario.Kind.SNAPSHOT_OVERTAKEN
-                ? Duration.ZERO
-                : Duration.ofSeconds(2);
-        return new MaintenanceConfig(4 * KIB, Duration.ofMillis(100), 0, keepTime, 16 * KIB * KIB,
-                Duration.ofMillis(60), KIB, 0);
+    private static MaintenanceConfig maintenanceOf(Scenario scenario) {
+        var markerEvery = Duration.ofMillis(60);
+        boolean isDelayed = scenario.has(Option.DELAYED_COMPACTION);
+        if (!isDelayed && !scenario.has(Option.IMMEDIATE_COMPACTION))
+            return MaintenanceConfig.DEFAULT.withMarkerEvery(markerEvery);
+        return new MaintenanceConfig(4 * KIB, Duration.ofMillis(100), 0,
+                Duration.ofSeconds(isDelayed ? 2 : 0), 16 * KIB * KIB, markerEvery, KIB, 0);
     }
 
-    private static Limits limits(Chance chance) {
+    private static Limits limits(Chance chance, boolean isControlled) {
         int batchBytes = 4 * (VALUE_BYTES_MAX + 64);
         int entryBytes = batchBytes + 4 * 64 + chance.between(0, 8 * KIB);
         int appendBytes = chance.between(256, 8 * KIB);
         int frameBytes = entryBytes + appendBytes + 64 * KIB;
-        int small = chance.percent(20) ? chance.between(2, 8) : 256;
+        int small = !isControlled && chance.percent(20) ? chance.between(2, 8) : LONG_QUEUE;
         return new Limits(64, VALUE_BYTES_MAX, 4, batchBytes, 10_000, small, 64 * KIB, small,
-                small, chance.between(1, 3), entryBytes,
+                small, isControlled ? 3 : chance.between(1, 3), entryBytes,
                 2 * entryBytes + chance.between(0, 16 * KIB),
                 chance.percent(50) ? chance.between(0, 4 * KIB) : 64 * KIB, appendBytes,
                 chance.between(1, 8), frameBytes, 2 * frameBytes, 1, 1, 256, 16);

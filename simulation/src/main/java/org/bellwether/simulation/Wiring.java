@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param safeguards creates the parts that keep what is not committed from clients
 /// @param logs     wraps a node's log
 /// @param storages wraps a node's tables
-/// @param scenario played by every run instead of random faults; with NONE the seed decides
+/// @param scenario played by every run instead of random faults; with null the seed decides
 /// @param blind    whether the invariants report nothing, so that only the clients can find a bug
 /// @param language of the programs that additional clients send in every run; null for no such clients
 /// @param redelivery decides which popped elements return
@@ -34,12 +34,12 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
         Supplier<Lease> leases,
         Supplier<WriteOrder> orders, Supplier<WriteSafeguards> safeguards, PerNode<LogStore> logs,
         PerNode<Storage> storages,
-        Scenario.Kind scenario, boolean blind, @Nullable ProgramLanguage language,
+        @Nullable Scenario scenario, boolean blind, @Nullable ProgramLanguage language,
         RedeliveryRules redelivery, VoterRules voters) {
     public static final Wiring REAL = new Wiring(CoreFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
             WriteOrder::new, WriteSafeguards::new, (_, log) -> log, (_, storage) -> storage,
-            Scenario.Kind.NONE, false, null, new RedeliveryRules(), new VoterRules());
+            null, false, null, new RedeliveryRules(), new VoterRules());
 
     /// Wraps a part of one node, which is counted from 0.
     @FunctionalInterface
@@ -92,7 +92,7 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
                 language, redelivery, voters);
     }
 
-    Wiring withScenario(Scenario.Kind scenario) {
+    Wiring withScenario(Scenario scenario) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);

@@ -10,11 +10,15 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Placement;
 import org.bellwether.api.Placement.Duty;
+import org.bellwether.simulation.Scenario.Option;
 
 /// Treats six nodes in four zones as Kubernetes would, without an operator: a node returns with an
 /// empty disk, during a partition, and another zone fails as soon as that node is ready. Unlike in
-/// a [Scenario], a step that takes too long is a violation.
+/// other scenarios, a step that takes too long is a violation.
 final class ZoneDrill {
+    static final Scenario SCENARIO = Scenario.of("zones", cluster -> new ZoneDrill(cluster).play())
+            .withNodes(6).with(Option.ZONES).with(Option.DELAYED_COMPACTION);
+
     private static final List<Placement> PLACEMENTS = List.of(new Placement("a", Duty.REGULAR),
             new Placement("a", Duty.REGULAR), new Placement("b", Duty.PREFERRED_LEADER),
             new Placement("b", Duty.REGULAR), new Placement("remote", Duty.STANDBY),
@@ -30,20 +34,19 @@ final class ZoneDrill {
     private final List<SimulatedNode> nodes;
     private final Invariants invariants;
 
-    ZoneDrill(World world, Chance chance, SimulatedNetwork network, List<SimulatedNode> nodes,
-            Invariants invariants) {
-        this.world = world;
-        this.chance = chance;
-        this.network = network;
-        this.nodes = nodes;
-        this.invariants = invariants;
+    private ZoneDrill(ScriptedCluster cluster) {
+        this.world = cluster.world;
+        this.chance = cluster.chance;
+        this.network = cluster.network;
+        this.nodes = cluster.nodes;
+        this.invariants = cluster.invariants;
     }
 
     static Placement placementOf(int node) {
         return PLACEMENTS.get(node % PLACEMENTS.size());
     }
 
-    void play() {
+    private void play() {
         await("all nodes but the standby vote", () -> voters().size() == nodes.size() - 1
                 && voters().stream().noneMatch(node -> node.placement().isStandby()));
         // The votes go to two zones, and must spread when the third returns.

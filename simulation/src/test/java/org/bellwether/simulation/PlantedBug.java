@@ -2,7 +2,9 @@ package org.bellwether.simulation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.bellwether.api.Member;
+import org.bellwether.api.Outcome;
 import org.bellwether.node.BiasedQuorum;
 import org.bellwether.node.CoreFactory;
 import org.bellwether.node.EarlyRefusals;
@@ -12,6 +14,7 @@ import org.bellwether.node.SurvivingLayers;
 import org.bellwether.node.UnconfirmedLeader;
 import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.redelivery.RedeliveryRules;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
@@ -20,125 +23,139 @@ import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;
 
-/// A bug that the simulation must find, with a seed that finds it. `mvn -P convict verify` searches
-/// for the first such seed of each bug.
+/// A bug that the simulation must find, with the scenario that brings it to light.
 ///
 /// @param verdict a regular expression for the expected violation
-record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
+record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring) {
     private static final String RAN_TWICE = "has run twice|got a wrong reply|has lost a job|is not linearizable"
             + "|took effect in another order|were answered wrongly|contradict each other";
 
     static List<PlantedBug> all() {
         return List.of(
-                new PlantedBug("ack before sync", 1, "which its disk has not synced",
+                new PlantedBug("ack before sync", ReplicationScenarios.SLOW_DISKS,
+                        "which its disk has not synced",
                         cores(BuggyCore::acksBeforeSync)),
 
-                new PlantedBug("ack before commit", 1,
+                new PlantedBug("ack before commit", ReplicationScenarios.SLOW_DISKS,
                         "takes \\d+\\.\\d+ for committed; it is synced on 1 of",
                         cores(BuggyCore::commitsAlone)),
 
-                new PlantedBug("own copy counted before sync", 3,
+                new PlantedBug("own copy counted before sync", ReplicationScenarios.SLOW_DISKS,
                         "for committed; it is synced on (1|2) of",
                         cores(BuggyCore::countsUnsyncedOwnCopy)),
 
-                new PlantedBug("learner counted for commit", 3, "for committed; it is synced on",
+                new PlantedBug("learner counted for commit", ReplicationScenarios.LEARNERS_AHEAD,
+                        "for committed; it is synced on",
                         cores(BuggyCore::countsLearners)),
 
-                new PlantedBug("membership changed before the last one is committed", 37,
+                new PlantedBug("membership changed before the last one is committed",
+                        ReplicationScenarios.OVERLAPPING_CHANGES,
                         "none of them committed|while that at .* was not committed",
                         cores(BuggyCore::changesMembershipTooEarly)),
 
-                new PlantedBug("learner campaigns", 20,
+                new PlantedBug("learner campaigns", ReplicationScenarios.LEARNERS_AHEAD,
                         "is no voter in its own membership", cores(BuggyCore::campaignsAsLearner)),
 
-                new PlantedBug("sync skipped", 1, "which its disk has not synced",
+                new PlantedBug("sync skipped", ReplicationScenarios.SLOW_DISKS,
+                        "which its disk has not synced",
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::skipsSyncs))),
 
-                new PlantedBug("vote forgotten at restart", 1, "forgot its vote",
+                new PlantedBug("vote forgotten at restart",
+                        ReplicationScenarios.POWER_LOSS_AFTER_VOTE, "forgot its vote",
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::forgetsVote))),
 
-                new PlantedBug("vote before sync", 24, "forgot its (term|vote)",
+                new PlantedBug("vote before sync", ReplicationScenarios.POWER_LOSS_AFTER_VOTE,
+                        "forgot its (term|vote)",
                         cores(BuggyCore::votesBeforeSync)),
 
-                new PlantedBug("vote request before sync", 12, "forgot its (term|vote)",
+                new PlantedBug("vote request before sync",
+                        ReplicationScenarios.POWER_LOSS_AFTER_VOTE, "forgot its (term|vote)",
                         cores(BuggyCore::requestsVotesBeforeSync)),
 
-                new PlantedBug("stale read", 7,
+                new PlantedBug("stale read", ReadScenarios.PAUSED_LEADER,
                         "is not linearizable|went back in time|was to stay for|is there, although|is gone, but|acknowledged before were",
                         cores(BuggyCore::readsWithoutRound)),
 
-                new PlantedBug("old term committed by counting", 2,
+                new PlantedBug("old term committed by counting",
+                        ReplicationScenarios.ENTRY_OF_OLD_TERM,
                         "by counting copies of an entry of term",
                         cores(BuggyCore::commitsOldTerms)),
 
-                new PlantedBug("apply skipped on one node", 1,
+                new PlantedBug("apply skipped on one node", StorageScenarios.DISTINCT_KEYS,
                         "elsewhere it was|is not linearizable|contradict each other",
                         Wiring.REAL.withStorages(
                                 (node, real) -> node == 0 ? new SkippingStorage(real) : real)),
 
-                new PlantedBug("snapshot installed without its position", 8,
+                new PlantedBug("snapshot installed without its position",
+                        StorageScenarios.SNAPSHOT_AFTER_LARGE_WRITE,
                         "to a snapshot of|tables as of",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(PositionlessStorage::new))),
 
-                new PlantedBug("leader's checksum taken for the majority's", 5,
+                new PlantedBug("leader's checksum taken for the majority's",
+                        StorageScenarios.CORRUPTED_LEADER,
                         "reports wrong tables, but they are correct",
                         Wiring.REAL.withChecksumQuorums(BiasedQuorum::new)),
 
-                new PlantedBug("lease starts when the replies arrive", 35,
+                new PlantedBug("lease starts when the replies arrive", ReadScenarios.PAUSED_LEADER,
                         "served by lease after|is not linearizable",
                         Wiring.REAL.withLeases(LateLease::new)),
 
-                new PlantedBug("lease outlives a transfer", 69,
+                new PlantedBug("lease outlives a transfer", ReadScenarios.UNNOTICED_TRANSFER,
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::keepsLeaseInTransfer)),
 
-                new PlantedBug("lease promise forgotten", 112,
+                new PlantedBug("lease promise forgotten", ReadScenarios.CLOSED_LINKS,
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::forgetsLeasePromise)),
 
-                new PlantedBug("lost acknowledged entries are ignored", 190, "no progress",
+                new PlantedBug("lost acknowledged entries are ignored",
+                        ReplicationScenarios.RESTORED_DISKS, "no progress",
                         cores(BuggyCore::ignoresLostEntries)),
 
-                new PlantedBug("replies to repeated requests are ignored", 13,
+                new PlantedBug("replies to repeated requests are ignored",
+                        ReadScenarios.DISTANT_NODES,
                         "no progress.*(a linearizable read on every node is answered|have equal tables)",
                         cores(BuggyCore::ignoresRepliesToRepeatedRequests)),
 
-                new PlantedBug("heartbeat commits entries that do not match", 46,
+                new PlantedBug("heartbeat commits entries that do not match",
+                        ReplicationScenarios.RESTORED_DISKS,
                         "for committed|was committed before|elsewhere it was",
                         cores(BuggyCore::commitsUnmatchedEntries)),
 
-                new PlantedBug("older snapshot installed", 1, "went back from",
-                        cores(BuggyCore::installsOldSnapshots)
-                                .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
+                new PlantedBug("older snapshot installed", SnapshotScenarios.SNAPSHOT_OVERTAKEN,
+                        "went back from",
+                        cores(BuggyCore::installsOldSnapshots)),
 
-                new PlantedBug("voter yields to the same candidate repeatedly", 33,
+                new PlantedBug("voter yields to the same candidate repeatedly",
+                        LeadershipScenarios.CANDIDATE_WITHOUT_REPLIES,
                         "a majority elects no leader",
-                        cores(BuggyCore::yieldsRepeatedly)
-                                .withScenario(Scenario.Kind.CANDIDATE_WITHOUT_REPLIES)),
+                        cores(BuggyCore::yieldsRepeatedly)),
 
-                new PlantedBug("late report of a sync counted after a snapshot", 1,
+                new PlantedBug("late report of a sync counted after a snapshot",
+                        SnapshotScenarios.LATE_SYNC_REPORT,
                         "its core considers entry \\d+ synced",
-                        cores(BuggyCore::countsSyncsBeforeSnapshot)
-                                .withScenario(Scenario.Kind.LATE_SYNC_REPORT)),
+                        cores(BuggyCore::countsSyncsBeforeSnapshot)),
 
-                new PlantedBug("log compacted after a restore of older tables", 1,
+                new PlantedBug("log compacted after a restore of older tables",
+                        SnapshotScenarios.REPAIR_FROM_BEHIND,
                         "its log begins after",
                         Wiring.REAL
-                                .withStorages(Wiring.PerNode.each(StaleDurabilityStorage::new))
-                                .withScenario(Scenario.Kind.REPAIR_FROM_BEHIND)),
+                                .withStorages(Wiring.PerNode.each(StaleDurabilityStorage::new))),
 
-                new PlantedBug("former leader forwards writes too late", 20,
+                new PlantedBug("former leader forwards writes too late",
+                        ForwardingScenarios.LATE_FORWARDS,
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 
-                new PlantedBug("claim outlives its term", 9, "has lost a job|is not linearizable",
+                new PlantedBug("claim outlives its term", ForwardingScenarios.CLAIM_IN_TRANSFER,
+                        "has lost a job|is not linearizable",
                         Wiring.REAL.withOrders(() -> new WriteOrder() {
                             @Override
                             public int hopsOfClaim(long leaderTerm) {
                                 return 0;
                             }
                         })),
-                new PlantedBug("writes overtake those in doubt", 35,
+                new PlantedBug("writes overtake those in doubt", ForwardingScenarios.LOST_FORWARDS,
                         "took effect in another order|got a wrong reply|noticed a failover",
                         Wiring.REAL.withOrders(() -> new WriteOrder() {
                             @Override
@@ -146,47 +163,54 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return false;
                             }
                         })),
-                new PlantedBug("no receipt for a write without changes", 120, "noticed a failover",
+                new PlantedBug("no receipt for a write without changes",
+                        ForwardingScenarios.LOST_REPLIES, "noticed a failover",
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public boolean logsUnchangedOutcomes() {
                                 return false;
                             }
                         })),
-                new PlantedBug("fence ends at the commit index", 146, RAN_TWICE,
+                new PlantedBug("fence ends at the commit index",
+                        ForwardingScenarios.FENCE_BEFORE_COMMIT, RAN_TWICE,
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public Position endOfFence(Raft core) {
                                 return new Position(core.term(), core.commitIndex());
                             }
                         })),
-                new PlantedBug("write repeated after a snapshot", 1, RAN_TWICE,
+                new PlantedBug("write repeated after a snapshot",
+                        SnapshotScenarios.RECEIPT_IN_SNAPSHOT, RAN_TWICE,
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public void snapshotInstalled(SentRequests sent) {}
-                        }).withScenario(Scenario.Kind.RECEIPT_IN_SNAPSHOT)),
-                new PlantedBug("reply from a layer that is not committed", 1,
+                        })),
+                new PlantedBug("reply from a layer that is not committed",
+                        ReplicationScenarios.SLOW_DISKS,
                         "which is not committed|is not linearizable",
                         Wiring.REAL.withSafeguards(EarlyRefusals::new)),
-                new PlantedBug("read from a layer that is not committed", 3,
+                new PlantedBug("read from a layer that is not committed",
+                        ReplicationScenarios.SLOW_DISKS,
                         "read before it was written|is not linearizable",
                         Wiring.REAL.withSafeguards(LayerReadingStorage.Safeguards::new)
                                 .withStorages(Wiring.PerNode.each(LayerReadingStorage::new))),
-                new PlantedBug("layer survives its term", 7, "from a state that never existed",
-                        Wiring.REAL.withSafeguards(SurvivingLayers::new)
-                                .withScenario(Scenario.Kind.RETURNING_LEADER)),
-                new PlantedBug("deposed leader answers a write without changes", 1,
+                new PlantedBug("layer survives its term", LeadershipScenarios.RETURNING_LEADER,
+                        "from a state that never existed",
+                        Wiring.REAL.withSafeguards(SurvivingLayers::new)),
+                new PlantedBug("deposed leader answers a write without changes",
+                        LeadershipScenarios.RETURNING_LEADER,
                         "after it was replaced",
-                        Wiring.REAL.withSafeguards(UnconfirmedLeader::new)
-                                .withScenario(Scenario.Kind.RETURNING_LEADER)),
-                new PlantedBug("leases of an earlier leader end at once", 2, "ms early",
+                        Wiring.REAL.withSafeguards(UnconfirmedLeader::new)),
+                new PlantedBug("leases of an earlier leader end at once",
+                        TimeScenarios.LEASE_IN_ELECTION, "ms early",
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public long inheritedMillis(long ttlMillis) {
                                 return 0;
                             }
                         })),
-                new PlantedBug("handover restarts the time of leases", 2,
+                new PlantedBug("handover restarts the time of leases",
+                        TimeScenarios.LEASE_IN_HANDOVERS,
                         "outlived its grace period",
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
@@ -194,28 +218,32 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return false;
                             }
                         })),
-                new PlantedBug("pop confirmed despite a failure", 383, "all jobs have started",
+                new PlantedBug("pop confirmed despite a failure", JobScenarios.OTHER_NODE_CRASHES,
+                        "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
                             public boolean returnsAtClose(boolean hasFailure) {
                                 return false;
                             }
                         })),
-                new PlantedBug("pop returns at every close", 9, "has run twice",
+                new PlantedBug("pop returns at every close", JobScenarios.PLANNED_RESTART,
+                        "has run twice",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
                             public boolean returnsAtClose(boolean hasFailure) {
                                 return true;
                             }
                         })),
-                new PlantedBug("pop that its node has forgotten stays", 9, "all jobs have started",
+                new PlantedBug("pop that its node has forgotten stays",
+                        JobScenarios.OWN_NODE_CRASHES, "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
                             public boolean returnsOwn(boolean isKnown) {
                                 return false;
                             }
                         })),
-                new PlantedBug("pop of a lost node stays", 20, "all jobs have started",
+                new PlantedBug("pop of a lost node stays", JobScenarios.NODE_IS_LOST,
+                        "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
                             public boolean returnsForeign(@Nullable Duration silence,
@@ -223,7 +251,8 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return false;
                             }
                         })),
-                new PlantedBug("leader returns the pops of a working node", 9, "has run twice",
+                new PlantedBug("leader returns the pops of a working node",
+                        JobScenarios.PLANNED_RESTART, "has run twice",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
                             public boolean returnsForeign(@Nullable Duration silence,
@@ -231,51 +260,79 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return true;
                             }
                         })),
-                new PlantedBug("successor ready before it votes", 1, "is ready before the vote",
-                        zones(new VoterRules() {
+                new PlantedBug("successor ready before it votes", ZoneDrill.SCENARIO,
+                        "is ready before the vote",
+                        Wiring.REAL.withVoters(new VoterRules() {
                             @Override
                             public boolean awaitsVote(Member self) {
                                 return false;
                             }
                         })),
-                new PlantedBug("standby votes", 1, "but the standby vote|promotes the standby",
-                        zones(new VoterRules() {
+                new PlantedBug("standby votes", ZoneDrill.SCENARIO,
+                        "but the standby vote|promotes the standby",
+                        Wiring.REAL.withVoters(new VoterRules() {
                             @Override
                             public boolean mayVote(Member member) {
                                 return true;
                             }
                         })),
-                new PlantedBug("zones ignored", 1, "spread over the zones",
-                        zones(new VoterRules() {
+                new PlantedBug("zones ignored", ZoneDrill.SCENARIO, "spread over the zones",
+                        Wiring.REAL.withVoters(new VoterRules() {
                             @Override
                             public int crowding(List<Member> voters) {
                                 return 0;
                             }
                         })),
-                new PlantedBug("first outcome forgotten", 7, "is not linearizable|has a gap",
+                new PlantedBug("first outcome forgotten", ForwardingScenarios.REPEATED_TRANSACTIONS,
+                        "is not linearizable|has a gap",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(MisreadingStorage::ofOutcomes))
                                 .withBlindInvariants()),
-                new PlantedBug("page of the history skipped", 2,
+                new PlantedBug("page of the history skipped",
+                        ForwardingScenarios.REPEATED_TRANSACTIONS,
                         "has a gap|range is not linearizable",
                         Wiring.REAL
                                 .withStorages(Wiring.PerNode.each(MisreadingStorage::ofHistory))),
-                new PlantedBug("half of a large write after a crash", 1,
+                new PlantedBug("half of a large write after a crash",
+                        StorageScenarios.CRASH_AFTER_LARGE_WRITE,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))),
-                new PlantedBug("half of a large write after a snapshot", 22,
+                new PlantedBug("half of a large write after a snapshot",
+                        StorageScenarios.SNAPSHOT_AFTER_LARGE_WRITE,
                         "elsewhere it was|reports wrong tables",
-                        Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))
-                                .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
-                new PlantedBug("half of a large write after a change of leader", 46,
+                        Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))),
+                new PlantedBug("half of a large write after a change of leader",
+                        StorageScenarios.UNFINISHED_LARGE_WRITE,
                         "is not linearizable|stopped without a reason|all expired keys are gone|checksum",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(PieceKeepingStorage::new))),
-                new PlantedBug("tail applied at restart", 1,
+                new PlantedBug("jump of the clock counts for leases", TimeScenarios.CLOCK_JUMPS,
+                        "a lease has ended",
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public LongSupplier confirmingMillis(LongSupplier monotonicNanos,
+                                    LongSupplier wallMillis) {
+                                return () -> monotonicNanos.getAsLong() / World.MILLI;
+                            }
+                        })),
+                new PlantedBug("no receipt right after an upgrade",
+                        RolloutScenarios.FAILOVER_AFTER_UPGRADE, RAN_TWICE,
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public boolean awaitsUpgrade(RequestId write) {
+                                return false;
+                            }
+                        })),
+                new PlantedBug("unsent request to lead doubles the wait",
+                        RolloutScenarios.BUSY_PREFERRED_NODE, "the preferred node does not ask",
+                        Wiring.REAL.withVoters(new VoterRules() {
+                            @Override
+                            public boolean repeatsRequestToLead(Outcome outcome) {
+                                return outcome instanceof Outcome.Overloaded overloaded
+                                        && overloaded.cause() == Outcome.Busy.FULL;
+                            }
+                        })),
+                new PlantedBug("tail applied at restart", ReplicationScenarios.RESTORED_DISKS,
                         "for committed|was committed before|no node has committed|elsewhere it was",
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::appliesTail))));
-    }
-
-    private static Wiring zones(VoterRules rules) {
-        return Wiring.REAL.withVoters(rules).withScenario(Scenario.Kind.ZONES);
     }
 
     private static Wiring cores(CoreFactory cores) {

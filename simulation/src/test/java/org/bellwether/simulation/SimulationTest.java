@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.bellwether.simulation.Scenario.Option;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,9 +19,14 @@ import org.junit.jupiter.api.Timeout;
 /// Whole clusters with random faults. `-Dsimulation.seeds=N` runs more seeds, `-Dsimulation.seed=S`
 /// sets the first one.
 class SimulationTest {
-    static final long SEEDS = 30;
-    private static final long MANY_SEEDS = 600;
-    /// Must occur in [#MANY_SEEDS] seeds; otherwise the simulation does not test them. The profile `long` runs more.
+    private static final long SEEDS = 10;
+    private static final long MANY_SEEDS = 150;
+    /// These force the events that fewer than one in twenty random runs has.
+    private static final List<Scenario> RARE_EVENTS = List.of(ZoneDrill.SCENARIO,
+            StorageScenarios.SNAPSHOT_OF_COLLECTIONS, StorageScenarios.FULL_DISKS,
+            StorageScenarios.TIED_CHECKSUMS, JobScenarios.NODE_IS_LOST,
+            JobScenarios.PLANNED_RESTART);
+    /// The simulation tests only the events that occur.
     private static final List<FaultCounts.Kind> MUST_OCCUR = List.of(FaultCounts.Kind.ELECTIONS,
             FaultCounts.Kind.CRASHES, FaultCounts.Kind.POWER_LOSSES, FaultCounts.Kind.ALL_DOWN,
             FaultCounts.Kind.LOST_WRITES, FaultCounts.Kind.TORN_WRITES, FaultCounts.Kind.LOST_NAMES,
@@ -74,55 +81,55 @@ class SimulationTest {
         long seeds = Long.getLong("simulation.seeds", SEEDS);
         var summary = Simulations.run(first, seeds, Wiring.REAL);
         System.out.print(summary.describe());
-        assertTrue(summary.isClean(), summary.describe());
-        if (seeds < MANY_SEEDS) return;
-        for (var what : MUST_OCCUR)
-            assertTrue(summary.counts().get(what) > 0, what + " never happened");
+        // Among a few runs, the share of those with too few writes is a matter of luck.
+        assertTrue(seeds < MANY_SEEDS ? summary.failure() == null : summary.isClean(),
+                summary.describe());
     }
 
-    /// In this run, a write changes nothing because its date has passed, and a read follows before
-    /// the next entry.
+    @Test
+    @Tag("integration")
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void invariantsHoldWhileEveryKindOfEventOccurs() {
+        var summary = Simulations.run(SEEDS + 1, MANY_SEEDS, Wiring.REAL);
+        System.out.print(summary.describe());
+        assertTrue(summary.isClean(), summary.describe());
+        var counts = summary.counts();
+        for (var scenario : RARE_EVENTS)
+            counts.add(ScenarioRuns.assertRealCodePasses(scenario));
+        assertEquals(List.of(), MUST_OCCUR.stream().filter(kind -> counts.get(kind) == 0).toList(),
+                "events that never occurred");
+    }
+
     @Test
     void timeThatAWriteWithoutChangesHasSeenReachesTheLog() {
-        var report = Simulation.run(1_005_614);
-        assertTrue(report.isClean(), report::describe);
+        ScenarioRuns.assertRealCodePasses(TimeScenarios.PASSED_DATE);
     }
 
-    /// In this run, a node starts with a wall clock that is hours ahead, and leads at once. A client then
-    /// repeats a write.
     @Test
     void aSkipOfTheClockForgetsNoOutcome() {
-        var report = Simulation.run(2_612_281_002L);
-        assertTrue(report.isClean(), report::describe);
+        ScenarioRuns.assertRealCodePasses(TimeScenarios.CLOCK_SKIP);
     }
 
-    /// In this run, the monotonic clock of the leader jumps ahead while a lease runs out.
     @Test
     void aJumpOfTheClockEndsNoLeaseEarly() {
-        var report = Simulation.run(197);
-        assertTrue(report.isClean(), report::describe);
+        ScenarioRuns.assertRealCodePasses(TimeScenarios.CLOCK_JUMPS);
     }
 
-    /// In this run, a replica forwards writes between the upgrade from version 4 and the leader's last
-    /// entries without receipts, and then the leader fails.
     @Test
     void aFailoverRightAfterAnUpgradeLosesNoOutcome() {
-        var report = Simulation.run(2_706);
-        assertTrue(report.isClean(), report::describe);
+        ScenarioRuns.assertRealCodePasses(RolloutScenarios.FAILOVER_AFTER_UPGRADE);
     }
 
-    /// In this run, a preferred node's requests to lead time out in its own queue, behind the writes of clients.
     @Test
     void aBusyPreferredNodeTakesOver() {
-        var report = Simulation.run(1_943);
-        assertTrue(report.isClean(), report::describe);
+        ScenarioRuns.assertRealCodePasses(RolloutScenarios.BUSY_PREFERRED_NODE);
     }
 
     @Test
     @Tag("long")
     void zonesSurviveLostDisksAndPartitions() {
         var summary = Simulations.run(Long.getLong("simulation.seed", 1), 12,
-                Wiring.REAL.withScenario(Scenario.Kind.ZONES));
+                Wiring.REAL.withScenario(ZoneDrill.SCENARIO.with(Option.RANDOM_CONDITIONS)));
         assertTrue(summary.isClean(), summary.describe());
         assertTrue(summary.counts().get(FaultCounts.Kind.SUCCESSIONS) > 0, summary.describe());
     }
@@ -139,16 +146,22 @@ class SimulationTest {
     /// Long entries run on real threads.
     @Test
     void seedWithCollectionsReplaysTheSameRun() {
-        assertEquals(Simulation.run(14).digest(), Simulation.run(14).digest());
+        var wiring = Wiring.REAL.withScenario(Scenario
+                .of("long command", cluster -> cluster.await(FaultCounts.Kind.LONG_COMMANDS))
+                .withClients(ClientKind.COLLECTIONS));
+        var once = LongStream.rangeClosed(1, ScenarioRuns.SEEDS_MAX)
+                .mapToObj(seed -> Simulation.run(seed, wiring, false))
+                .filter(report -> report.missedStep() == null).findFirst().orElseThrow();
+        assertEquals(once.digest(), Simulation.run(once.seed(), wiring, false).digest());
     }
 
     @Test
     @Tag("long")
     void seedReplaysTheSameRunInAnotherJvm() throws IOException, InterruptedException {
-        // Seed 10 is a short run: without its compiler, Java needs up to a minute for the others.
+        // Without its compiler, Java needs up to a minute for a run.
         var seeds = Long.getLong("simulation.seeds", SEEDS) >= MANY_SEEDS
-                ? List.of("3", "4", "10", "11")
-                : List.of("10");
+                ? List.of("1", "2", "3", "4")
+                : List.of("1");
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xint",
                 "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),

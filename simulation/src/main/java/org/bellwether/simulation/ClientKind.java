@@ -1,0 +1,64 @@
+package org.bellwether.simulation;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/// The groups of clients that can take part in a run.
+enum ClientKind {
+    /// See [Workload].
+    REGISTERS,
+    /// The [Workload] sends half of its writes as programs.
+    PROGRAMS,
+    /// See [Accounts].
+    ACCOUNTS,
+    /// See [Pipelines].
+    PIPELINES,
+    /// See [CollectionClients].
+    COLLECTIONS,
+    /// See [CacheClients].
+    CACHE,
+    /// See [FailoverClients].
+    FAILOVER,
+    /// See [TxnClients] and [LeaseClients].
+    TRANSACTIONS,
+    /// See [JobClients].
+    JOBS,
+    /// The same in a run without faults, where each job must start only once.
+    HEALTHY_JOBS;
+
+    // One in this many seeds has such clients, unless it has others that exclude them.
+    private static final int PROGRAM_SEEDS = 6;
+    private static final int COLLECTION_SEEDS = 8;
+    private static final int CACHE_SEEDS = 7;
+    private static final int TXN_SEEDS = 5;
+    private static final int JOB_SEEDS = 11;
+    private static final int FAILOVER_SEEDS = 3;
+    private static final int MIXED_SEEDS = 19;
+
+    /// Returns the clients of a run.
+    static Set<ClientKind> of(long seed, SimulationPlan plan) {
+        var scenario = plan.scenario();
+        if (scenario != null && plan.isControlled()) return scenario.clients();
+        var kinds = EnumSet.of(REGISTERS);
+        if (Math.floorMod(seed, PROGRAM_SEEDS) == 5) kinds.add(PROGRAMS);
+        if (Math.floorMod(seed, COLLECTION_SEEDS) == 6) {
+            kinds.add(COLLECTIONS);
+            return kinds;
+        }
+        kinds.addAll(List.of(ACCOUNTS, PIPELINES));
+        boolean isNewest = plan.versions().equals(ProgramVersions.NEWEST);
+        if (scenario == null && isNewest && Math.floorMod(seed, MIXED_SEEDS) == 17) {
+            kinds.addAll(List.of(CACHE, TRANSACTIONS, JOBS));
+        } else if (Math.floorMod(seed, CACHE_SEEDS) == 3) {
+            kinds.add(CACHE);
+        } else {
+            if (Math.floorMod(seed, FAILOVER_SEEDS) == 0) kinds.add(FAILOVER);
+            if (isNewest && Math.floorMod(seed, TXN_SEEDS) == 2)
+                kinds.add(TRANSACTIONS);
+            else if (scenario == null && Math.floorMod(seed, JOB_SEEDS) == 9)
+                kinds.add(seed % 3 == 0 ? HEALTHY_JOBS : JOBS);
+        }
+        return kinds;
+    }
+}

@@ -1,0 +1,113 @@
+package org.bellwether.simulation;
+
+import java.util.function.Consumer;
+import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.WaitRequest;
+
+/// Scenarios in which a follower does not know whether its writes have run. Most repeat their
+/// fault, because the clients choose the writes that it meets.
+final class ForwardingScenarios {
+    /// Forwarded writes reach a node after it has handed leadership over.
+    static final Scenario LATE_FORWARDS = repeating("late forwards",
+            ForwardingScenarios::delayForwards).withClients(ClientKind.PIPELINES);
+    /// The claim of a blocking pop reaches a leader while it hands over.
+    static final Scenario CLAIM_IN_TRANSFER = repeating("claim during a transfer",
+            ForwardingScenarios::transferAtClaim).withClients(ClientKind.FAILOVER);
+    /// Forwarded writes are lost with their link, and later ones arrive before the fence stands.
+    static final Scenario LOST_FORWARDS = repeating("lost forwards",
+            ForwardingScenarios::loseForwards).withClients(ClientKind.FAILOVER);
+    /// Replies are lost with their link, so only the log can tell the outcomes.
+    static final Scenario LOST_REPLIES = repeating("lost replies",
+            ForwardingScenarios::loseReplies).withClients(ClientKind.FAILOVER);
+    /// A fence covers writes that are appended, but not committed.
+    static final Scenario FENCE_BEFORE_COMMIT = repeating("fence before the commit",
+            ForwardingScenarios::fenceBeforeCommit).withClients(ClientKind.FAILOVER);
+    /// Clients repeat transactions that have run, while others watch the keys.
+    static final Scenario REPEATED_TRANSACTIONS = Scenario
+            .of("repeated transactions", ForwardingScenarios::hideOutcomes)
+            .withClients(ClientKind.TRANSACTIONS);
+
+    private static final int ROUNDS = 4;
+    /// Each client sends several writes in this time.
+    private static final long SEVERAL_WRITES = 150 * World.MILLI;
+
+    private ForwardingScenarios() {}
+
+    private static Scenario repeating(String name, Consumer<ScriptedCluster> round) {
+        return Scenario.of(name, cluster -> {
+            for (int i = 0; i < ROUNDS; i++) {
+                round.accept(cluster);
+                cluster.heal();
+                cluster.pass(SEVERAL_WRITES);
+            }
+        });
+    }
+
+    private static void delayForwards(ScriptedCluster cluster) {
+        int old = cluster.awaitLeader();
+        int follower = awaitForward(cluster);
+        cluster.network.block(follower, old);
+        int next = cluster.after(old) == follower ? cluster.after(follower) : cluster.after(old);
+        cluster.handOver(old, next);
+        cluster.pass(SEVERAL_WRITES);
+    }
+
+    private static void transferAtClaim(ScriptedCluster cluster) {
+        int old = cluster.awaitLeader();
+        cluster.awaitMessage("a follower claims an element",
+                (_, _, message) -> message instanceof PeerMessage.WaitRequests waits
+                        && waits.requests().stream().anyMatch(WaitRequest.Claim.class::isInstance));
+        cluster.handOver(old, cluster.after(old));
+    }
+
+    private static void loseForwards(ScriptedCluster cluster) {
+        int leader = cluster.awaitLeader();
+        int follower = cluster.after(leader);
+        cluster.drop((from, _, message) -> from == follower
+                && message instanceof PeerMessage.Forward);
+        cluster.awaitMessage("a forwarded write is lost",
+                (from, _, message) -> from == follower && message instanceof PeerMessage.Forward);
+        cluster.network.closeLink(follower, leader, false);
+        cluster.drop((_, _, message) -> message instanceof PeerMessage.FenceRequest);
+        cluster.pass(SEVERAL_WRITES);
+        cluster.heal();
+        awaitFence(cluster);
+    }
+
+    private static void loseReplies(ScriptedCluster cluster) {
+        int leader = cluster.awaitLeader();
+        cluster.drop((_, _, message) -> message instanceof PeerMessage.ForwardReply);
+        cluster.pass(2 * SEVERAL_WRITES);
+        awaitForward(cluster);
+        cluster.running().forEach(node -> cluster.network.closeLink(leader, node, false));
+        cluster.heal();
+        awaitFence(cluster);
+    }
+
+    private static void fenceBeforeCommit(ScriptedCluster cluster) {
+        int leader = cluster.awaitLeader();
+        cluster.drop((_, _, message) -> Appends.isAck(message));
+        int follower = awaitForward(cluster);
+        cluster.pass(SEVERAL_WRITES);
+        cluster.network.closeLink(follower, leader, false);
+        awaitFence(cluster);
+        cluster.pass(SEVERAL_WRITES);
+    }
+
+    private static void hideOutcomes(ScriptedCluster cluster) {
+        int leader = cluster.awaitLeader();
+        cluster.await(FaultCounts.Kind.WATCHED_CHANGES);
+        cluster.network.block(leader, cluster.after(leader));
+        cluster.await(FaultCounts.Kind.TXNS_REPEATED);
+    }
+
+    private static int awaitForward(ScriptedCluster cluster) {
+        return cluster.awaitMessage("a follower forwards a write",
+                (_, _, message) -> message instanceof PeerMessage.Forward);
+    }
+
+    private static void awaitFence(ScriptedCluster cluster) {
+        cluster.awaitMessage("the leader confirms a fence",
+                (_, _, message) -> message instanceof PeerMessage.FenceReply);
+    }
+}

@@ -1,0 +1,85 @@
+package org.bellwether.simulation;
+
+import static org.bellwether.simulation.ScriptedCluster.KEY;
+
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Placement;
+import org.bellwether.api.Placement.Duty;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.transport.PeerMessage;
+
+/// Scenarios that follow a restart with another binary or other options.
+final class RolloutScenarios {
+    /// Followers apply the upgrade from version 4 before the leader does, and forward writes. Then
+    /// the leader fails.
+    static final Scenario FAILOVER_AFTER_UPGRADE = Scenario
+            .of("failover after an upgrade", RolloutScenarios::failAfterUpgrade)
+            .withClients(ClientKind.FAILOVER).with(Option.VERSION_4);
+    /// A preferred node's requests to lead time out in its own queue, behind the writes of clients.
+    static final Scenario BUSY_PREFERRED_NODE = Scenario.of("busy preferred node",
+            RolloutScenarios::congestPreferredNode);
+
+    /// A preferred node asks after 100 heartbeats, and 200 after a handover that has failed.
+    private static final int BUSY_HEARTBEATS = 160;
+    private static final int REQUEST_HEARTBEATS_MAX = 50;
+    /// More than a follower forwards at a time, and fewer than fill its queue.
+    private static final int WRITES = 100;
+
+    private RolloutScenarios() {}
+
+    private static void failAfterUpgrade(ScriptedCluster cluster) {
+        // A cluster without data would take the newest version at once.
+        cluster.clients.registers().writeThrough(cluster.node(0), "old", _ -> {
+        });
+        cluster.await(FaultCounts.Kind.WRITES_APPLIED);
+        cluster.nodes.forEach(node -> node.crash(false));
+        cluster.pass(World.SECOND);
+        int leader = cluster.awaitLeader();
+        // The followers commit the upgrade, and the leader cannot apply it before its own sync.
+        cluster.hangLog(leader, World.SECOND);
+        var _ = cluster.send(leader, new Command.Upgrade());
+        cluster.awaitMessage("a follower asks for a receipt",
+                (_, _, message) -> message instanceof PeerMessage.Forward forward
+                        && forward.wantsReceipts());
+        cluster.pass(100 * World.MILLI);
+        cluster.expect("the leader is still at version 4", cluster.node(leader).leads()
+                && cluster.node(leader).rulesVersion() == RulesVersion.V4);
+        cluster.stop(leader);
+        cluster.await(FaultCounts.Kind.ANSWERED_ACROSS_TERMS);
+    }
+
+    private static void congestPreferredNode(ScriptedCluster cluster) {
+        int preferred = cluster.after(cluster.awaitLeader());
+        var node = cluster.node(preferred);
+        node.place(new Placement("", Duty.PREFERRED_LEADER));
+        node.crash(false);
+        cluster.await("the membership names the preferred node",
+                () -> cluster.raft(preferred).membership().members().stream()
+                        .anyMatch(member -> member.placement().isPreferredLeader()));
+        var busy = cluster.config.heartbeat().multipliedBy(BUSY_HEARTBEATS);
+        // The writes stay unanswered. The request to lead is the only forward without a receipt.
+        var request = new CompletableFuture<PeerMessage>();
+        cluster.network.intercept((_, _, message) -> {
+            if (!(message instanceof PeerMessage.Forward forward)) return message;
+            if (forward.wantsReceipts()) return null;
+            request.complete(message);
+            return message;
+        });
+        var write = new Command.Put(KEY, KEY);
+        for (int i = 0; i < WRITES; i++) {
+            var _ = cluster.send(preferred, write, busy);
+        }
+        var last = cluster.send(preferred, write, busy.minusMillis(200));
+        cluster.holdsWithin(2 * busy.toNanos(), last::isDone);
+        cluster.expect("requests time out in the queue", !request.isDone()
+                && last.getNow(null) instanceof Outcome.Overloaded overloaded
+                && overloaded.cause() == Outcome.Busy.NO_LEADER);
+        long delayMax = REQUEST_HEARTBEATS_MAX * cluster.config.heartbeat().toNanos();
+        if (!cluster.holdsWithin(delayMax, request::isDone))
+            cluster.world.violated("the preferred node does not ask to lead with a free queue");
+        cluster.await("the preferred node leads", node::leads);
+    }
+}
