@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.bellwether.api.Draft;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Step;
 import org.bellwether.simulation.FaultCounts;
+import org.bellwether.simulation.Report;
 import org.bellwether.simulation.Simulation;
 import org.bellwether.simulation.Simulations;
 import org.bellwether.simulation.Wiring;
@@ -18,47 +21,55 @@ import org.junit.jupiter.api.Timeout;
 
 /// Lua scripts on simulated clusters with random faults. `bell simulate` sends no Lua, so a failed seed is replayed here: run
 /// the long test with `-Dscripts.seed=S -Dscripts.seeds=1`.
-@Tag("long")
 class SimulatedScriptsTest {
-    private static final long SHORT_SEED = 9;
+    private static final long SEEDS_MAX = 20;
     /// Read, set, compare and set, compare and delete, increment, fail after a write, and loop after a write.
     private static final int SCRIPTS = 7;
 
     @Test
+    @Tag("integration")
     void historiesWithScriptsAreLinearizable() {
         var lua = new LuaPrograms(UnaryOperator.identity());
-        expectCleanRuns(lua, 1, 2);
-        assertEquals(SCRIPTS, lua.answeredScripts().size(), lua.answeredScripts()::toString);
+        firstRun(Wiring.REAL.withLanguage(lua), "answers the last of the scripts", report -> {
+            assertTrue(report.isClean(), report::describe);
+            return lua.answeredScripts().size() == SCRIPTS;
+        });
     }
 
     @Test
+    @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.HOURS)
     void historiesWithScriptsAreLinearizableForManySeeds() {
-        expectCleanRuns(new LuaPrograms(UnaryOperator.identity()),
-                Long.getLong("scripts.seed", 100), Long.getLong("scripts.seeds", 300));
-    }
-
-    private static void expectCleanRuns(LuaPrograms lua, long firstSeed, long seeds) {
-        var summary = Simulations.run(firstSeed, seeds, Wiring.REAL.withLanguage(lua));
+        var summary = Simulations.run(Long.getLong("scripts.seed", 100),
+                Long.getLong("scripts.seeds", 300),
+                Wiring.REAL.withLanguage(new LuaPrograms(UnaryOperator.identity())));
         System.out.print(summary.describe());
         assertTrue(summary.isClean(), summary::describe);
         assertTrue(summary.counts().get(FaultCounts.Kind.PROGRAMS) > 0, "no script has run");
     }
 
     @Test
+    @Tag("integration")
     void seedReplaysTheSameRun() {
         var wiring = Wiring.REAL.withLanguage(new LuaPrograms(UnaryOperator.identity()));
-        var once = Simulation.run(SHORT_SEED, wiring, false);
-        assertTrue(once.counts().get(FaultCounts.Kind.PROGRAMS) > 0, "no script has run");
-        assertEquals(once.digest(), Simulation.run(SHORT_SEED, wiring, false).digest());
+        var once = firstRun(wiring, "has a script",
+                report -> report.counts().get(FaultCounts.Kind.PROGRAMS) > 0);
+        assertEquals(once.digest(), Simulation.run(once.seed(), wiring, false).digest());
     }
 
     @Test
+    @Tag("integration")
     void checkerFindsTheWriteOfAStoppedScript() {
         var wiring = Wiring.REAL.withLanguage(new LuaPrograms(NeverDiscardingDraft::new));
-        var report = Simulation.run(SHORT_SEED, wiring, false);
-        assertTrue(String.valueOf(report.violation()).contains("no order explains"),
-                report::describe);
+        firstRun(wiring, "finds the bug",
+                report -> String.valueOf(report.violation()).contains("no order explains"));
+    }
+
+    /// The clients send all scripts in every run, so most seeds will do.
+    private static Report firstRun(Wiring wiring, String what, Predicate<Report> isWanted) {
+        return LongStream.rangeClosed(1, SEEDS_MAX)
+                .mapToObj(seed -> Simulation.run(seed, wiring, false)).filter(isWanted).findFirst()
+                .orElseThrow(() -> new AssertionError("no run " + what));
     }
 
     /// A planted bug: a stopped script keeps its writes.
