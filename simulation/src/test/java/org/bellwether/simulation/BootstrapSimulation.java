@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Address;
@@ -33,6 +34,7 @@ final class BootstrapSimulation {
     private final World world = new World(new Trace(60, false));
     private final Chance chance;
     private final BootstrapBug bug;
+    private final boolean isRandom;
     private final boolean hasSchedule;
     private final boolean restores;
     private final long faultInterval;
@@ -43,21 +45,24 @@ final class BootstrapSimulation {
     private final Set<UUID> witnesses = new HashSet<>();
     private int clusters;
     private boolean hasBackups;
+    /// Why the first node has given up its last attempt.
+    private String refusal = "";
 
-    BootstrapSimulation(long seed, BootstrapBug bug) {
+    /// @param isRandom false for one of the [BootstrapScenarios], which injects all faults itself
+    BootstrapSimulation(long seed, BootstrapBug bug, boolean isRandom) {
+        this.isRandom = isRandom;
         this.chance = new Chance(seed);
         this.bug = bug;
-        this.hasSchedule = chance.percent(30);
-        this.restores = chance.percent(50);
-        this.movesData = chance.percent(40);
+        this.hasSchedule = isRandom && chance.percent(30);
+        this.restores = isRandom && chance.percent(50);
+        this.movesData = isRandom && chance.percent(40);
         this.faultInterval = chance.between(500, 4000) * World.MILLI;
     }
 
     /// Returns the finished run.
     World run() {
         for (int count = chance.between(1, 3); count > 0; count--)
-            hosts.add(new SimulatedHost(hosts.size()));
-        hosts.forEach(SimulatedHost::restart);
+            addHost();
         for (long at = chance.untilNext(faultInterval); at < FAULTS_END; at += chance
                 .untilNext(faultInterval))
             world.at(at, this::injectFault);
@@ -67,6 +72,35 @@ final class BootstrapSimulation {
         if (hosts.stream().anyMatch(host -> host.cluster == 0) && !needsOperator())
             world.violated("a node still waits");
         return world;
+    }
+
+    World world() {
+        return world;
+    }
+
+    /// Nodes that run already keep their shorter list.
+    SimulatedHost addHost() {
+        hosts.add(new SimulatedHost(hosts.size()));
+        hosts.getLast().restart();
+        return hosts.getLast();
+    }
+
+    void takeBackup() {
+        hasBackups = true;
+    }
+
+    /// Runs until the condition holds. It is a violation if it never does.
+    void await(String what, BooleanSupplier condition) {
+        long deadline = world.now() + HEALING;
+        while (world.violation() == null && !condition.getAsBoolean()) {
+            if (world.now() > deadline) world.violated(what + " did not occur");
+            world.runUntil(world.now() + World.MILLI);
+        }
+    }
+
+    void awaitRefusal(String reason) {
+        refusal = "";
+        await("a refusal with '" + reason + "'", () -> refusal.contains(reason));
     }
 
     int clusters() {
@@ -101,14 +135,12 @@ final class BootstrapSimulation {
             world.note(host.index, "partitioned", null, 0);
             host.isolatedUntil = world.now() + chance.between(0, 8 * World.SECOND);
         } else if (hosts.size() < HOSTS_MAX) {
-            // Running nodes keep their shorter list.
-            hosts.add(new SimulatedHost(hosts.size()));
-            hosts.getLast().restart();
+            addHost();
         }
     }
 
     private void send(SimulatedHost from, SimulatedHost to, Runnable arrival) {
-        boolean hasFaults = world.now() < FAULTS_END;
+        boolean hasFaults = isRandom && world.now() < FAULTS_END;
         if (from != to && world.now() < Math.max(from.isolatedUntil, to.isolatedUntil)) return;
         if (hasFaults && chance.percent(2)) return;
         for (int copies = hasFaults && chance.percent(2) ? 2 : 1; copies > 0; copies--)
@@ -117,8 +149,38 @@ final class BootstrapSimulation {
                     arrival);
     }
 
-    private final class SimulatedHost {
+    /// Lets a scenario delay one kind of step.
+    static final class StepGate {
+        private final List<Runnable> waiting = new ArrayList<>();
+        private boolean isHeld;
+
+        void hold() {
+            isHeld = true;
+        }
+
+        boolean isWaiting() {
+            return !waiting.isEmpty();
+        }
+
+        void release() {
+            isHeld = false;
+            waiting.forEach(Runnable::run);
+            waiting.clear();
+        }
+
+        private void pass(Runnable step) {
+            waiting.add(step);
+            if (!isHeld) release();
+        }
+    }
+
+    final class SimulatedHost {
         final int index;
+        /// The first node's questions to this one.
+        final StepGate questions = new StepGate();
+        /// The replies that admit this node to a cluster.
+        final StepGate admissions = new StepGate();
+        boolean mayJoin = true;
         long isolatedUntil;
         // On the disk.
         UUID disk = new UUID(0, chance.number());
@@ -181,6 +243,7 @@ final class BootstrapSimulation {
 
         /// Returns the cluster that the other host may join; 0 for none.
         int admit(SimulatedHost other) {
+            if (!other.mayJoin) return 0;
             if (cluster == 0 || !movesData || world.now() >= FAULTS_END) return cluster;
             if (other.index == 0) return 0;
             world.after(World.MILLI, this::wipe);
@@ -191,17 +254,24 @@ final class BootstrapSimulation {
             var contact = hosts.get(chance.below(list.size()));
             long ticket = node.joinTicket();
             call(contact, _ -> contact.admit(this), 0, admitted -> {
-                if (admitted > 0 && node.beginJoining(
-                        bug == BootstrapBug.LATE_JOIN_ACCEPTED ? node.joinTicket() : ticket)) {
-                    later(node, () -> becomeMember(admitted));
-                } else if (index == 0) {
-                    listedDisks = hosts.stream().limit(list.size()).map(host -> host.disk).toList();
-                    var attempt = new BootstrapAttempt(node, list);
-                    perform(node, attempt, attempt.begin());
-                } else {
-                    later(node, () -> askToJoin(node));
-                }
+                if (admitted == 0)
+                    onJoinReply(node, ticket, 0);
+                else
+                    admissions.pass(() -> onJoinReply(node, ticket, admitted));
             });
+        }
+
+        void onJoinReply(EmptyNode node, long ticket, int admitted) {
+            if (admitted > 0 && node.beginJoining(
+                    bug == BootstrapBug.LATE_JOIN_ACCEPTED ? node.joinTicket() : ticket)) {
+                later(node, () -> becomeMember(admitted));
+            } else if (index == 0) {
+                listedDisks = hosts.stream().limit(list.size()).map(host -> host.disk).toList();
+                var attempt = new BootstrapAttempt(node, list);
+                perform(node, attempt, attempt.begin());
+            } else {
+                later(node, () -> askToJoin(node));
+            }
         }
 
         void perform(EmptyNode node, BootstrapAttempt attempt, BootstrapAttempt.Action action) {
@@ -222,21 +292,24 @@ final class BootstrapSimulation {
                                         ? "backups"
                                         : null)));
                 case BootstrapAttempt.CreateCluster _ -> later(node, () -> create(node));
-                case BootstrapAttempt.RetryLater _ -> later(node, () -> askToJoin(node));
+                case BootstrapAttempt.RetryLater(var reason) -> {
+                    refusal = reason;
+                    later(node, () -> askToJoin(node));
+                }
             }
         }
 
         void ask(Address address, Function<EmptyNode, BootstrapReply> question,
                 Consumer<BootstrapReply> then) {
             var to = hosts.get(address.port() - 1);
-            call(to, other -> to.cluster > 0
+            to.questions.pass(() -> call(to, other -> to.cluster > 0
                     ? new BootstrapReply.InCluster("member")
                     : question.apply(other),
-                    new BootstrapReply.NoReply("timeout"), then);
+                    new BootstrapReply.NoReply("timeout"), then));
         }
 
         void create(EmptyNode node) {
-            if (chance.percent(10)) {
+            if (isRandom && chance.percent(10)) {
                 node.abandonCreating();
                 askToJoin(node);
                 return;
