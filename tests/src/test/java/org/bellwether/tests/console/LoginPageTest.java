@@ -44,11 +44,13 @@ class LoginPageTest extends InBrowser {
             browser.await("main", "app/\nshared/");
             browser.click("tr:last-child", "Change");
             cluster.call(1, "PUT", "/v1/users/app",
-                    "{\"new_password\":true,\"keep_passwords\":true}".getBytes(UTF_8));
+                    """
+                            {"rights": {"read": ["app/", "shared/"], "write": ["app/"], "channel": ["news"]}}"""
+                            .getBytes(UTF_8));
             browser.click("dialog", "Save");
             browser.await("dialog", "This user has changed");
             confirm("Cancel");
-            browser.await("main", "app/\nshared/");
+            browser.await("main", "news");
             browser.click("tr:last-child", "Change");
             confirm("Save");
             lookAt("users");
