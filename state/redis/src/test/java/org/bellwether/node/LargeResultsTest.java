@@ -133,7 +133,12 @@ class LargeResultsTest {
 
     @Test
     void aLongValueThatDoesNotFitLeavesNoPieces() {
-        assertInstanceOf(Outcome.Refused.class, put("long", 20 << 20));
+        var outcome = put("long", 20 << 20);
+        // Either the tables refuse a piece, or a tick finds the memory exhausted before that.
+        assertTrue(outcome instanceof Outcome.Refused
+                || outcome instanceof Outcome.Overloaded(var _, var what)
+                        && what.contains("memory"),
+                outcome::toString);
         // A full node accepts this, and answers after the write that drops the pieces.
         write(List.of(new Command.Delete(Bytes.utf8("long")))).getFirst().orThrow();
         assertEquals(List.of(), CompletableFuture
