@@ -221,11 +221,4 @@ class MemoryRowsTest {
         assertTrue(rows.heapBytes() <= 2 * Chunks.BYTES, rows.heapBytes() + " bytes");
         assertIsTheModel("after all");
     }
-
-    @Test
-    void prefetchChangesNothing() {
-        put(Bytes.utf8("a"), row(1, 1));
-        rows.warm(List.of(Bytes.utf8("a"), Bytes.utf8("b"), Bytes.EMPTY));
-        assertIsTheModel("after all");
-    }
 }

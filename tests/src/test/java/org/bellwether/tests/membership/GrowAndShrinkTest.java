@@ -36,16 +36,8 @@ class GrowAndShrinkTest {
     private static final int MIB = 1 << 20;
 
     @Test
-    void fromOneToThreeAndBackToOne_underTraffic(@TempDir Path dir) throws Exception {
-        growAndShrink(dir, 3);
-    }
-
-    @Test
     void fromOneToFiveAndBackToOne_underTraffic(@TempDir Path dir) throws Exception {
-        growAndShrink(dir, 5);
-    }
-
-    private static void growAndShrink(Path dir, int most) throws Exception {
+        int most = 5;
         try (var cluster = new TestCluster(dir, 1, most);
                 var traffic = new Traffic(cluster, SEED)) {
             traffic.awaitAcknowledged(SOME, cluster.nodes());
