@@ -2,19 +2,12 @@ package org.bellwether.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class MemoryStorageTest extends StorageContract {
     @Override
     protected Storage open() {
         return new MemoryStorage();
-    }
-
-    @Override
-    protected @Nullable Path files() {
-        return null;
     }
 
     /// Many views may be opened while there are no writes.

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tables in memory that are saved to a real folder.
-class SavedMemoryStorageTest extends StorageContract {
+class SavedMemoryStorageTest extends DiskStorageContract {
     @TempDir
     Path folder;
 

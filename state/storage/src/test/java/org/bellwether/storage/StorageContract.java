@@ -7,11 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,9 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The contract of [SnapshotStorage] and, inherited, of [RowStorage]. Every implementation has a subclass of this test.
 public abstract class StorageContract extends RowStorageContract {
-    /// Returns the folder with the storage's files; null if it has none.
-    protected abstract @Nullable Path files();
-
     /// The commit has rows of all sizes, and is larger than any buffer that RocksDB gets through
     /// the heap.
     @ParameterizedTest
@@ -363,28 +356,6 @@ public abstract class StorageContract extends RowStorageContract {
     void flushingTwiceHasNoEffect() {
         commit(1, put(A, 1));
         assertEquals(flush(), flush());
-    }
-
-    /// A disk failure stops the node. After a restart with a working disk, all durable data is there.
-    @Test
-    void diskFailureIsReportedAndLosesNoDurableData() throws IOException {
-        var files = files();
-        assumeTrue(files != null, "it keeps nothing");
-        commit(1, put(A, 1));
-        assertEquals(1, flush());
-        var elsewhere = files.resolveSibling(files.getFileName() + ".elsewhere");
-        Files.move(files, elsewhere);
-        commit(2, put(B, 2));
-        var failed = assertThrows(StorageException.class, this::flush);
-        assertFalse(failed instanceof StorageFullException, failed::toString);
-        assertEquals(1, storage.durableIndex());
-        storage.close();
-        Files.move(elsewhere, files);
-        storage = open();
-        assertEquals(value(1), storage.get(A));
-        assertEquals(storage.appliedIndex() == 1 ? null : value(2), storage.get(B));
-        commit(storage.appliedIndex() + 1, put(C, 3));
-        assertEquals(storage.appliedIndex(), flush());
     }
 
     // Replacing everything.

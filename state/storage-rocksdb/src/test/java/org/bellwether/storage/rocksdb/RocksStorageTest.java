@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.bellwether.storage.DiskStorageContract;
 import org.bellwether.storage.Storage;
-import org.bellwether.storage.StorageContract;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Without the row cache, so that RocksDB answers every read.
-class RocksStorageTest extends StorageContract {
+class RocksStorageTest extends DiskStorageContract {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     Path temp;
