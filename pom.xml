@@ -47,14 +47,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
     <jdk.range>[25,26)</jdk.range>
-    <!-- Compiler checks in addition to its own lint. `./bell` builds without them, to start faster.
-         The path is relative to a module: Error Prone would split an absolute one at its blanks.
-         The checks that are off:
-         OperatorPrecedence    we write `a || b && c` without parentheses
-         MissingSummary        a comment that only explains a parameter or the result is enough
-         ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy -->
-    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @${repository.root}/build/unused-checks.txt</javac.checks>
-    <javac.useMavenJdk>Never</javac.useMavenJdk>
+    <!-- If Maven runs on JDK 25, it compiles in its own JVM, which is the fastest way. -->
+    <javac.useMavenJdk>IfMatch</javac.useMavenJdk>
     <repository.root>..</repository.root>
     <!-- Published libraries change both. -->
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -62,17 +56,20 @@
     <javadoc.checks>none</javadoc.checks>
     <!-- Further options for the JVMs of tests. -->
     <argLine/>
-    <!-- The JVMs for the tests of a module. Each needs seconds to warm up, so only large modules,
-         for which the rest of the build waits, have more than one. -->
-    <tests.forks>1</tests.forks>
     <!-- A module whose fixtures other modules use sets this to `package`. -->
     <tests.jar.phase>none</tests.jar.phase>
     <!-- A module with sockets sets the first to the second. Netty then watches every buffer, and NoLeaks
          says which were lost. The stack trace of each release would only add detail to an error. -->
     <tests.leaks/>
     <tests.leaks.watched>-Dio.netty.leakDetection.level=simple -Dio.netty.leakDetection.samplingInterval=1 -Dio.netty.leakDetection.trackClose=false -Dio.netty.customResourceLeakDetector=org.bellwether.frontend.NoLeaks$Recorder</tests.leaks.watched>
-    <!-- Tags of tests that the usual run leaves out. -->
-    <tests.excluded>long</tests.excluded>
+    <!-- The tags of the tests that `mvn verify` leaves out. -->
+    <tests.excluded>integration,long</tests.excluded>
+    <!-- The other tests find no program on their PATH, so none that is installed can change a result. -->
+    <tests.path>/nonexistent</tests.path>
+    <!-- Whether the processes of tests get a JVM cache; see BellProgram. -->
+    <tests.aot>false</tests.aot>
+    <!-- A node fills two segments of its log with zeros when it starts. -->
+    <tests.segments>-Dbellwether.test.segment.bytes=1048576</tests.segments>
     <!-- Most tests end before code of the slower compiler, C2, would pay off. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
     <netty.version>4.2.21.Final</netty.version>
@@ -452,39 +449,13 @@
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xlint:all,-processing,-serial,-try</arg>
               <arg>-Werror</arg>
-              <arg>${javac.checks}</arg>
-              <!-- Each compilation starts a JVM, except with the profile in-process.
+              <!-- If Maven runs on another JDK, each compilation starts a JVM.
                    It runs only for seconds, too short for C2 and a parallel collector to pay off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -492,13 +463,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>${tests.forks}</forkCount>
-            <!-- The default order depends on the file system. In this one, no long test is the last. -->
+            <!-- The default order depends on the file system. -->
             <runOrder>alphabetical</runOrder>
             <!-- MarkSweepDeadRatio: some tests measure the heap, so a collection must leave no dead objects. -->
             <!-- election.millis: a stalled machine must not depose the leader of nodes in the
                  test's own process. -->
-            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dbellwether.password.rounds=1000 -Dbellwether.test.election.millis=15000 ${tests.compiler} ${tests.leaks}</argLine>
+            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dbellwether.password.rounds=1000 -Dbellwether.test.election.millis=15000 ${tests.segments} ${tests.compiler} ${tests.leaks}</argLine>
+            <environmentVariables>
+              <PATH>${tests.path}</PATH>
+            </environmentVariables>
             <excludedGroups>${tests.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>false</redirectTestOutputToFile>
@@ -545,7 +518,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- `mvn spotless:apply` formats; the check is part of every build. -->
+      <!-- `mvn spotless:apply` formats; the profile `checks` checks the format. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -569,14 +542,6 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -594,18 +559,72 @@
       </properties>
     </profile>
 
-    <!-- For build/jvm.sh. In Maven's JVM, Error Prone does not see the links in Markdown comments. -->
+    <!-- The format, Error Prone, NullAway, and the types of the console's scripts. -->
     <profile>
-      <id>in-process</id>
-      <activation>
-        <property>
-          <name>javac.inProcess</name>
-        </property>
-      </activation>
+      <id>checks</id>
       <properties>
-        <javac.checks>-proc:none</javac.checks>
-        <javac.useMavenJdk>IfMatch</javac.useMavenJdk>
+        <!-- In Maven's JVM, Error Prone does not see the links in Markdown comments. -->
+        <javac.useMavenJdk>Never</javac.useMavenJdk>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <!-- The path is relative to a module: Error Prone would split an absolute one at its blanks.
+                       The checks that are off:
+                       OperatorPrecedence    we write `a || b && c` without parentheses
+                       MissingSummary        a comment that only explains a parameter or the result is enough
+                       ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy -->
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @${repository.root}/build/unused-checks.txt</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Publishes the libraries for programs that run a node themselves; docs/java.md has the command. -->
     <profile>
@@ -652,48 +671,25 @@
         </plugins>
       </build>
     </profile>
-    <!-- Adds the tests tagged `long`. `.ci/run PART` selects one part of them. -->
+    <!-- Adds the tests tagged `integration`. -->
+    <profile>
+      <id>integration</id>
+      <properties>
+        <tests.excluded>long</tests.excluded>
+        <tests.path>${env.PATH}</tests.path>
+        <tests.aot>true</tests.aot>
+      </properties>
+    </profile>
+    <!-- Adds all tagged tests. `.ci/run PART` selects one part of the long ones. -->
     <profile>
       <id>long</id>
       <properties>
         <tests.excluded>none</tests.excluded>
+        <tests.path>${env.PATH}</tests.path>
+        <tests.aot>true</tests.aot>
+        <tests.segments/>
         <tests.compiler/>
       </properties>
-    </profile>
-    <!-- The inputs for one round of `.ci/run random`, which sets the seed. -D options change each number. -->
-    <profile>
-      <id>random</id>
-      <properties>
-        <random.seed>1</random.seed>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <systemPropertyVariables>
-                  <simulation.seeds>600</simulation.seeds>
-                  <simulation.seed>${random.seed}</simulation.seed>
-                  <scripts.seeds>50</scripts.seeds>
-                  <scripts.seed>${random.seed}</scripts.seed>
-                  <bellwether.decoders.seconds>10</bellwether.decoders.seconds>
-                  <cores.seeds>2000</cores.seeds>
-                  <crashed.seeds>6</crashed.seeds>
-                  <crashed.from>${random.seed}</crashed.from>
-                  <bellwether.differential.sequences>500</bellwether.differential.sequences>
-                  <bellwether.etcd.conversations>300</bellwether.etcd.conversations>
-                  <bellwether.differential.seed>${random.seed}</bellwether.differential.seed>
-                  <bellwether.fuzz.inputs>100000</bellwether.fuzz.inputs>
-                  <bellwether.fuzz.seed>${random.seed}</bellwether.fuzz.seed>
-                  <bellwether.seed>${random.seed}</bellwether.seed>
-                </systemPropertyVariables>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
   </profiles>
 </project>

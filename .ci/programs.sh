@@ -1,11 +1,48 @@
-# Installs the programs that tests need. `.ci/run` reads this file.
+# shellcheck shell=bash disable=SC2034
+# Checks that the machine can run a part, and installs its programs.
+
+programs="${XDG_CACHE_HOME:-$HOME/.cache}/bellwether/programs"
+install_seconds=300
+
+# Fails, with the cause in `reason`, if the part cannot run here.
+prepare_machine() { # PART
+    local each packages
+    mapfile -t packages < <({ words_of usual debian && words_of "$1" debian; } | sort -u)
+    for each in $(words_of "$1" needs); do
+        reason="$(check_need "$each" 2>/dev/null)"
+        [ -z "$reason" ] || return 1
+    done
+    reason="its Debian packages could not be installed"
+    install_debian "${packages[@]}" && prefer_debian_programs || return
+    reason="its npm packages could not be installed"
+    [[ " ${packages[*]} " != *" npm "* ]] || install_npm || return
+    for each in $(words_of "$1" conda); do
+        reason="${each##*:} could not be installed from conda-forge"
+        install_conda "$each" || return
+    done
+    reason=""
+}
+
+# Prints what the machine lacks, or nothing.
+check_need() { # NEED
+    case "$1" in
+        root) [ "$(id -u)" = 0 ] || echo "it needs root" ;;
+        debian-12) grep -q '^12\b' /etc/debian_version || echo "it needs the programs of Debian 12" ;;
+        namespaces) unshare --map-root-user --mount --net true || echo "it needs user namespaces" ;;
+        cgroups) [ -w /sys/fs/cgroup/memory ] || [ -w /sys/fs/cgroup/cgroup.procs ] || echo "it needs to create cgroups" ;;
+        cgroups-v1) [ -w /sys/fs/cgroup/memory ] || echo "it needs cgroups v1" ;;
+        io_uring) ! grep -qx 2 /proc/sys/kernel/io_uring_disabled || echo "it needs io_uring" ;;
+        history) [ "$(git rev-parse --is-shallow-repository)" = false ] || echo "it needs the Git history" ;;
+        *) echo "its need '$1' is unknown" ;;
+    esac
+}
 
 # Installs those of the Debian packages that are missing.
 install_debian() (
     missing=()
     for package; do
-        # A program of the package's name may come from elsewhere, as npm often does.
-        command -v "$package" >/dev/null ||
+        # Node.js often comes from elsewhere, and then conflicts with Debian's npm.
+        { [ "$package" = npm ] && command -v npm >/dev/null; } ||
             [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] ||
             missing+=("$package")
     done
@@ -23,9 +60,29 @@ install_debian() (
         chmod +x "$policy"
     fi
     export DEBIAN_FRONTEND=noninteractive
-    install=(apt-get install -qq --no-install-recommends -o DPkg::Lock::Timeout=300 "${missing[@]}")
-    { "${install[@]}" || { apt-get update -qq && "${install[@]}"; }; } >/dev/null
+    install=(timeout --foreground "$install_seconds" apt-get install -qq --no-install-recommends -o DPkg::Lock::Timeout=300 "${missing[@]}")
+    { "${install[@]}" || { timeout --foreground "$install_seconds" apt-get update -qq && "${install[@]}"; }; } >/dev/null
 )
+
+# Tests compare replies with those of Debian's Redis and etcd, so other versions must not precede them.
+prefer_debian_programs() {
+    mkdir -p "$programs/debian" &&
+        ln -sf /usr/bin/{redis-server,redis-cli,redis-benchmark,etcd,etcdctl} "$programs/debian" &&
+        PATH="$programs/debian:${PATH#"$programs/debian:"}"
+}
+
+# Installs exactly the versions of the lock file, and exports their directory.
+install_npm() {
+    local source=tests/src/test/npm prefix
+    prefix="$programs/npm-$(cat "$source"/package{,-lock}.json | sha256sum | cut -c 1-16)"
+    if [ ! -e "$prefix/.complete" ]; then
+        echo "Installing the packages of $source" >&2
+        mkdir -p "$prefix" && cp "$source"/{.npmrc,package.json,package-lock.json} "$prefix" &&
+            (cd "$prefix" && timeout --foreground "$install_seconds" npm ci >&2) || return
+        touch "$prefix/.complete"
+    fi
+    export TEST_NODE_MODULES="$prefix/node_modules"
+}
 
 # Takes VARIABLE:PACKAGE:PROGRAM, and exports the variable with the path of the program. A variable
 # that is already set keeps its value.
@@ -33,7 +90,7 @@ install_conda() {
     local variable package program prefix
     IFS=: read -r variable package program <<<"$1"
     [ -z "${!variable:-}" ] || return 0
-    prefix="${XDG_CACHE_HOME:-$HOME/.cache}/bellwether/programs/${package/=/-}"
+    prefix="$programs/${package/=/-}"
     if [ ! -e "$prefix/.complete" ]; then
         if ! command -v micromamba >/dev/null; then
             echo "Install micromamba, or set $variable to the path of $program ($package)." >&2
@@ -41,7 +98,8 @@ install_conda() {
         fi
         echo "Installing $package" >&2
         rm -rf "$prefix"
-        micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$package" >&2 || return
+        timeout --foreground "$install_seconds" \
+            micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$package" >&2 || return
         touch "$prefix/.complete"
     fi
     export "$variable=$prefix/bin/$program"

@@ -30,10 +30,9 @@ find_jdk() {
 }
 
 # On JDK 25, Maven compiles all modules in its own JVM, which is faster than starting one for each.
-# That leaves out Error Prone.
 run_maven_on() {
   export JAVA_HOME="$1"
-  export MAVEN_OPTS="-Djavac.inProcess=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
+  export MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
 }
 
 # Always set, whatever flags the user adds: a node without free heap must end, not continue with some of its threads.

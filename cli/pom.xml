@@ -170,9 +170,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
+            <id>fixtures</id>
+            <phase>package</phase>
             <configuration>
               <includes>
                 <include>org/bellwether/cli/Typed.class</include>

@@ -13,7 +13,8 @@
   <properties>
     <tests.leaks>${tests.leaks.watched}</tests.leaks>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <tests.forks>3</tests.forks>
+    <!-- All remaining modules wait for this one, so its tests can use two cores. -->
+    <forkCount>2</forkCount>
     <java.module.name>org.bellwether.server</java.module.name>
     <!-- Replaced where the build finds a Git repository. -->
     <git.commit.id.describe>unknown commit</git.commit.id.describe>

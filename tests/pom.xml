@@ -13,8 +13,6 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
-    <!-- More than the processors, because many tests wait for timeouts or processes. -->
-    <tests.forks>3</tests.forks>
   </properties>
   <dependencies>
     <dependency>
@@ -75,30 +73,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The longest tests, of Redis clients and of the package, must not be the last. -->
-          <runOrder>reversealphabetical</runOrder>
-        </configuration>
-      </plugin>
-      <!-- Tests named *IT build packages or the whole project, so they run one at a time. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
-        <configuration>
           <systemPropertyVariables>
+            <bellwether.test.aot>${tests.aot}</bellwether.test.aot>
+            <!-- For the tests that run Maven. -->
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
           </systemPropertyVariables>
-          <excludedGroups>${tests.excluded}</excludedGroups>
-          <trimStackTrace>false</trimStackTrace>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -14,6 +14,8 @@
   <properties>
     <repository.root>../..</repository.root>
     <java.module.name>org.bellwether.console</java.module.name>
+    <!-- The only test is the type check, which belongs to the profile `checks`. -->
+    <maven.test.skip>true</maven.test.skip>
     <preact.version>10.28.0</preact.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
@@ -54,14 +56,11 @@
     </resources>
   </build>
   <profiles>
-    <!-- Where tests are not even compiled, as in ./bell, the type checker is not fetched. -->
     <profile>
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
+      <id>checks</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>com.google.javascript</groupId>

@@ -16,7 +16,6 @@
     <repository.root>../..</repository.root>
     <tests.leaks>${tests.leaks.watched}</tests.leaks>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <tests.forks>2</tests.forks>
     <java.module.name>org.bellwether.resp</java.module.name>
   </properties>
   <dependencies>

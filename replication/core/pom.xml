@@ -15,7 +15,6 @@
     <tests.jar.phase>package</tests.jar.phase>
     <repository.root>../..</repository.root>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <tests.forks>3</tests.forks>
     <java.module.name>org.bellwether.core</java.module.name>
   </properties>
   <dependencies>

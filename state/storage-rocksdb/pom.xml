@@ -14,7 +14,6 @@
   <properties>
     <repository.root>../..</repository.root>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <tests.forks>2</tests.forks>
     <java.module.name>org.bellwether.storage.rocksdb</java.module.name>
   </properties>
   <dependencies>

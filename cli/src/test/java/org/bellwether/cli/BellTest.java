@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -69,6 +70,7 @@ class BellTest {
     }
 
     @Test
+    @Tag("integration")
     void bashCompletesCommandsAndOptions(@TempDir Path dir) throws IOException {
         var script = Files.writeString(dir.resolve("bell"), Typed.run(Exit.OK, "completion") + """
 

@@ -2,10 +2,12 @@ package org.bellwether.cli;
 
 import java.nio.file.Path;
 import org.bellwether.cli.terminal.Exit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class RehearseTest {
     /// The command fails if a request gets an error, and each client completes at least one round.
     @Test

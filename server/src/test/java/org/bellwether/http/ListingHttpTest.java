@@ -136,7 +136,7 @@ class ListingHttpTest {
     @EnumSource
     @Tag("long")
     void allPagesShowTheMomentOfTheFirstRequest(Kind kind) throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("bellwether.seed", 1);
         try (var tables = kind.open(folder.resolve("tables"));
                 var server = new TestServer(folder.resolve("log"), ONE_NODE, tables)) {
             var writer = new Writer(server, seed);

@@ -52,6 +52,7 @@ import org.bellwether.server.offline.ClusterRecovery;
 import org.bellwether.server.offline.FolderBackup;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -224,6 +225,7 @@ class SecureNodeTest {
     }
 
     @Test
+    @Tag("integration")
     void operatorsCertificateIsLoadedAgainWhenItsFilesFit() throws Exception {
         var first = OtherCertificate.create(Instant.now().plus(Duration.ofDays(90)));
         var second = OtherCertificate.create(Instant.now().plus(Duration.ofDays(1)));

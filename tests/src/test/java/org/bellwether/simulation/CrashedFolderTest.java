@@ -32,6 +32,7 @@ import org.bellwether.server.offline.FolderBackup;
 import org.bellwether.storage.TableFormat;
 import org.bellwether.storage.rocksdb.RocksConfig;
 import org.bellwether.storage.rocksdb.RocksStorage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Runs the commands for a stopped node on folders that simulated crashes left behind. File operations of the commands
 /// fail, or the process is killed at one. `-Dcrashed.seeds=1000` runs more seeds, `-Dcrashed.from=7` starts with another
 /// seed, and `-Dcrashed.faults=0` injects a fault at every operation.
+@Tag("integration")
 class CrashedFolderTest {
     private static final int FAULTS = Integer.getInteger("crashed.faults", 2);
     private static final Address HTTP = new Address("127.0.0.1", 1);

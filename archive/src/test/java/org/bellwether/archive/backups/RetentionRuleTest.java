@@ -37,7 +37,7 @@ class RetentionRuleTest {
 
     @Test
     void everyMomentWithinTheRetentionStays() {
-        long seed = Long.getLong("seed", 1);
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new Random(seed);
         var rule = new RetentionRule(Duration.ofHours(30), 0, 0);
         backups.add(new FullBackup(1, START, 0, 0));

@@ -25,12 +25,14 @@ import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands time out if a node does not answer, or stops in the middle of an answer.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
 class UnresponsiveNodeTest {
     private static final Duration SOON = Duration.ofMillis(200);
     private static final String HEAD = "HTTP/1.1 200 OK\r\nKV-Node: n1\r\nContent-Length: 5\r\n\r\n";

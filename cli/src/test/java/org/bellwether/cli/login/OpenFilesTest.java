@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OpenFilesTest {
     @Test
+    @Tag("integration")
     void lsofFindsAFileWhileItIsOpen(@TempDir Path dir) throws IOException {
         assumeTrue(
                 Files.exists(Path.of("/usr/bin/lsof")) || Files.exists(Path.of("/usr/sbin/lsof")),

@@ -1,7 +1,6 @@
 package org.bellwether.etcd;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +16,6 @@ import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.node.LocalCluster;
-import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.redis.RedisCommands;
@@ -26,9 +24,6 @@ import org.bellwether.request.RulesVersion;
 /// A [LocalCluster] in which each node has its port for etcd. A test controls the messages between
 /// the nodes and their wall clock, and can use their stores directly.
 public final class EtcdCluster implements AutoCloseable {
-    /// A stalled machine must not cause an election.
-    private static final ClusterConfig STEADY = ClusterConfig.DEFAULT
-            .withElectionTimeout(Duration.ofSeconds(15));
 
     public final LocalCluster nodes;
     private final EventLoops loops = EventLoops.open("etcd-test", 1, EventLoops.Kind.NIO);
@@ -42,7 +37,7 @@ public final class EtcdCluster implements AutoCloseable {
 
     public EtcdCluster(Path dir, int size, int rulesVersion) throws Exception {
         var loop = loops.next();
-        nodes = new LocalCluster(dir, RedisCommands.ALL, size, STEADY,
+        nodes = new LocalCluster(dir, RedisCommands.ALL, size, LocalCluster.STEADY,
                 MaintenanceConfig.DEFAULT, rulesVersion, _ -> new ThreadLoop(loop));
         security = new ClusterSecurity(loop, SecurityRecord.NONE, dir);
         var anyPort = new Address("127.0.0.1", 0);

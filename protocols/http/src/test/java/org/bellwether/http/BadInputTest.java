@@ -211,7 +211,7 @@ class BadInputTest {
 
     @Test
     void randomBytesDoNotStopTheServer() throws Exception {
-        long seed = new SplittableRandom().nextLong();
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
         for (int i = 0; i < 200; i++) {
             byte[] noise = new byte[1 + random.nextInt(400)];

@@ -11,6 +11,7 @@ import java.util.List;
 import org.bellwether.api.Limits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The memory that clients can use is limited: the node keeps working, whatever they request and do
 /// not read.
 @Timeout(120)
+@Tag("integration")
 class HttpMemoryLimitTest {
     private static final long MIB = 1 << 20;
     private static final long HELD_MAX = 24 * MIB;

@@ -19,12 +19,14 @@ import org.bellwether.api.Limits;
 import org.bellwether.frontend.SlowTables;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends many requests on one connection, and closes connections in different ways.
 @Timeout(120)
+@Tag("integration")
 class PipeliningTest {
     @TempDir
     Path dir;

@@ -30,13 +30,11 @@ import org.bellwether.frontend.security.User;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The `ACL` commands.
 @Timeout(120)
 class AclTest extends FakeNodeFixture {
-    private static final String HAS_REDIS = "org.bellwether.resp.RealRedis#isInstalled";
     private static final List<String> RULES = List.of("~*", "~k*", "~other*", "%R~k*", "%W~k*",
             "%R~*", "%W~*", "&*", "&k*", "resetkeys", "resetchannels", "+@all", "+@all", "-@all",
             "+@read", "-@read", "+@write", "-@write", "+@pubsub", "-@pubsub", "-@admin",
@@ -260,7 +258,7 @@ class AclTest extends FakeNodeFixture {
     }
 
     @Test
-    @EnabledIf(HAS_REDIS)
+    @NeedsRedis
     void repliesAreThoseOfRedis(@TempDir Path dir) throws Exception {
         try (var redis = new RealRedis(dir);
                 var theirs = redis.connect();
@@ -308,7 +306,7 @@ class AclTest extends FakeNodeFixture {
     }
 
     @Test
-    @EnabledIf(HAS_REDIS)
+    @NeedsRedis
     void usualRulesAllowWhatRedisAllows(@TempDir Path dir) throws Exception {
         try (var redis = new RealRedis(dir); var theirs = redis.connect()) {
             for (var rules : List.of("~k* &k* +@all -@dangerous", "+@read ~k*", "+@write ~k*",
@@ -332,13 +330,13 @@ class AclTest extends FakeNodeFixture {
     }
 
     @Test
-    @EnabledIf(HAS_REDIS)
+    @NeedsRedis
     void randomRulesAllowNoMoreThanRedis_andAreListedInFull(@TempDir Path dir) throws Exception {
         tryRandomRules(dir, RULES, 150);
     }
 
     @Test
-    @EnabledIf(HAS_REDIS)
+    @NeedsRedis
     void randomRulesOfTypesAllowNoMoreThanRedis(@TempDir Path dir) throws Exception {
         tryRandomRules(dir, RULES_OF_TYPES, Integer.getInteger("bellwether.acl.rules", 30));
     }

@@ -11,7 +11,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Sends random commands to a real Redis and to a node. Every reply must be the same, except for the differences that
 /// `docs/redis-compatibility.md` lists. `-Dbellwether.differential.sequences=N` sets the number of sequences,
 /// `-Dbellwether.differential.seed=S` the seed.
-@EnabledIf("org.bellwether.resp.RealRedis#isInstalled")
+@NeedsRedis
 @Timeout(600)
 class DifferentialTest {
     private static final int SEQUENCES = Integer.getInteger("bellwether.differential.sequences",

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import org.bellwether.api.Setting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// classes of keys survive. It prints the figures of `docs/reference/eviction.md`.
 @Tag("long")
 @Timeout(300)
-@EnabledIf("org.bellwether.resp.RealRedis#isInstalled")
+@NeedsRedis
 class EvictionDifferentialTest {
     private static final long SEED = Long.getLong("bellwether.differential.seed", 1);
     private static final int KEYS = 1_000;

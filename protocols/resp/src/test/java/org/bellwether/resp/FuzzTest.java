@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.bellwether.api.Address;
 import org.bellwether.resp.protocol.Conversation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ class FuzzTest {
     /// A well-behaved client must get its replies all the time.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("integration")
     void nodeWith64MegabytesSurvives(boolean whole, @TempDir Path dir) throws Exception {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx64m",

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests keyspace notifications.
@@ -46,7 +45,7 @@ class KeyspaceEventsTest {
     }
 
     @Test
-    @EnabledIf("org.bellwether.resp.RealRedis#isInstalled")
+    @NeedsRedis
     void eventsAreThoseOfRedis(@TempDir Path dir) throws Exception {
         try (var redis = new RealRedis(dir);
                 var listener = redis.connect();

@@ -24,11 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Imports a real Redis into one node of this process. `MovingTest` adds load and failures.
-@EnabledIf("org.bellwether.resp.RealRedis#isInstalled")
+@NeedsRedis
 @Timeout(120)
 class LiveImportTest {
     private static final ImportReporter QUIET = new ImportReporter() {

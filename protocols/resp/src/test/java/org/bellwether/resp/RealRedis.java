@@ -1,10 +1,8 @@
 package org.bellwether.resp;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
@@ -43,12 +41,13 @@ public final class RealRedis implements AutoCloseable {
         return version8() != null;
     }
 
-    /// A condition for JUnit, which skips the tests if Redis is not installed.
-    public static boolean isInstalled() {
-        for (var folder : System.getenv("PATH").split(File.pathSeparator, -1)) {
-            if (Files.isExecutable(Path.of(folder, "redis-server"))) return true;
+    /// The condition of [NeedsRedis].
+    public static boolean hasVersion7() {
+        try (var output = new ProcessBuilder("redis-server", "--version").start().inputReader()) {
+            return output.lines().anyMatch(line -> line.contains(" v=7.0."));
+        } catch (IOException missing) {
+            return false;
         }
-        return false;
     }
 
     private boolean isListening() throws IOException {

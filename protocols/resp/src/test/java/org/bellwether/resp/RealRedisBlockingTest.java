@@ -11,12 +11,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Shows that Redis keeps the [BlockingContract], and compares the order of wake-ups with it.
 @Tag("long")
-@EnabledIf("org.bellwether.resp.RealRedis#isInstalled")
+@NeedsRedis
 class RealRedisBlockingTest extends BlockingContract {
     private static final int WAITERS = 12;
     private static final int STEPS = 3_000;

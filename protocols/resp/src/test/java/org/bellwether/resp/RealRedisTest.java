@@ -27,12 +27,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares replies with those of a real Redis, if one is installed. `docs/redis-compatibility.md` lists the accepted
 /// differences.
-@EnabledIf("org.bellwether.resp.RealRedis#isInstalled")
+@NeedsRedis
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RealRedisTest {

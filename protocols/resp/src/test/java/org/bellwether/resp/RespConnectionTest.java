@@ -24,6 +24,7 @@ import org.bellwether.frontend.loop.EventLoops.Kind;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.resp.connection.RespBounds;
 import org.bellwether.resp.connection.RespConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests the limits and the end of a connection over real sockets.
 @Timeout(120)
+@Tag("integration")
 class RespConnectionTest {
     private static RespBounds bounds(int connections, int pipeline, int unsent, Duration silence) {
         var usual = FakeNode.BOUNDS;

@@ -13,11 +13,13 @@ import java.util.concurrent.Future;
 import org.bellwether.api.Limits;
 import org.bellwether.resp.connection.RespBounds;
 import org.bellwether.resp.connection.RespConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests how much memory the requests and replies of clients may take.
 @Timeout(120)
+@Tag("integration")
 class RespMemoryTest {
     @Test
     void replySizeIsLimited() throws Exception {

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sends the same scripts, and the same commands about them, to a node and to a real Redis. `docs/scripts.md` lists the accepted
 /// differences.
-@EnabledIf("org.bellwether.resp.RealRedis#isInstalled")
+@NeedsRedis
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ScriptDifferentialTest {

@@ -74,7 +74,7 @@ class SocketLoopsTest {
     /// requests that arrive in halves follow each other.
     @Test
     void eachReadSeesTheWriteBeforeIt_howeverTheBytesArrive(@TempDir Path dir) throws Exception {
-        long seed = Long.getLong("seed", 1);
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
         try (var node = new RealNode(dir, new MemoryStorage(), 2);
                 var socket = new Socket(node.address.host(), node.address.port())) {

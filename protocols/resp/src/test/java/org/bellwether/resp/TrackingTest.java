@@ -15,7 +15,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests which invalidations clients with `CLIENT TRACKING` receive, and when.
@@ -98,7 +97,7 @@ class TrackingTest {
     }
 
     @Test
-    @EnabledIf("org.bellwether.resp.RealRedis#isInstalled")
+    @NeedsRedis
     void invalidationsAreThoseOfRedis(@TempDir Path dir) throws Exception {
         List<String> theirs;
         try (var redis = new RealRedis(dir); var a = redis.connect(); var b = redis.connect()) {

@@ -13,7 +13,11 @@ public record LogConfig(int segmentBytes, long freeFloorBytes, int prepareSliceB
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
-    public static final LogConfig DEFAULT = new LogConfig(32 * MIB, 64L * MIB, 256 * KIB);
+    /// Tests that start many nodes choose smaller segments, because each start writes two.
+    private static final int SEGMENT_BYTES = Integer.getInteger("bellwether.test.segment.bytes",
+            32 * MIB);
+
+    public static final LogConfig DEFAULT = new LogConfig(SEGMENT_BYTES, 64L * MIB, 256 * KIB);
 
     public LogConfig {
         require(segmentBytes >= 4 * KIB && segmentBytes <= 1024 * MIB,

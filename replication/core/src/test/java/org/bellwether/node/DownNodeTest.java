@@ -10,6 +10,7 @@ import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Command;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DownNodeTest {
     @Test
     void aStoppedNodeIsReportedAsDown_andNotAsFarBehind(@TempDir Path folder) throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();

@@ -32,6 +32,7 @@ import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
 import org.bellwether.transport.PeerMessage.NodeStatus;
 import org.bellwether.transport.PeerMessage.StatusBroadcast;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,6 +161,7 @@ class EventsTest {
     }
 
     @Test
+    @Tag("integration")
     void lostLeaderAndDeadVoterAreReported() throws Exception {
         var config = ClusterConfig.DEFAULT.withDeadAfter(Duration.ofSeconds(2));
         try (var cluster = new LocalCluster(folder, 3, config)) {
@@ -233,8 +235,9 @@ class EventsTest {
 
     /// An isolated node knows no entry that the others lack, but there may be some.
     @Test
+    @Tag("integration")
     void isolatedNodeReportsNoNodeAsCaughtUp() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var isolated = cluster.replica();
             LocalCluster.await("all nodes to be caught up", () -> isolateIfCaughtUp(isolated));

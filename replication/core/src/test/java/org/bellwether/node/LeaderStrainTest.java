@@ -9,16 +9,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("integration")
 class LeaderStrainTest {
     @Test
     void aLeaderWithLargeRequestsGetsMoreThanTheLongestElectionTimeout_andIsThenReplaced(
             @TempDir Path folder) throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();

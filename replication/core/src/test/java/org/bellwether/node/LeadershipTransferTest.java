@@ -22,6 +22,7 @@ import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Message;
 import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,8 +70,9 @@ class LeadershipTransferTest {
 
     /// The core gives up after one election timeout, which may be too short for a busy disk.
     @Test
+    @Tag("integration")
     void transferIsRepeatedUntilItsTimeout() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var old = cluster.leader();
             var next = cluster.replica();

@@ -24,10 +24,12 @@ import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.request.RulesVersion;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// When the leader answers a lease read alone, and when it needs a heartbeat round.
+@Tag("integration")
 class LeaseReadsTest {
     private static final Bytes KEY = Bytes.utf8("key");
 
@@ -62,7 +64,7 @@ class LeaseReadsTest {
 
     @Test
     void onlyTheLeaderAnswersAlone_andOnlyWhileLeaseReadsAreOn() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             awaitLatestVersion(cluster);
             var leader = cluster.leader();
@@ -119,7 +121,7 @@ class LeaseReadsTest {
         var seen = new ArrayList<Revision>();
         for (int i = 0; i < reads; i++)
             seen.add(Revision.NONE);
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             awaitLatestVersion(cluster);
             var leader = cluster.leader();
@@ -153,7 +155,7 @@ class LeaseReadsTest {
 
     @Test
     void transferEndsTheLease_andTheNextLeaderGetsItsOwn() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             awaitLatestVersion(cluster);
             var old = cluster.leader();

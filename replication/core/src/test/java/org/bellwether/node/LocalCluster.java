@@ -63,6 +63,10 @@ import org.jspecify.annotations.Nullable;
 /// Nodes in one process, with real threads and with real logs on disk. Messages go through memory.
 public final class LocalCluster implements AutoCloseable {
     public static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /// The default timing. A stalled machine does not reach its election timeout, so a test that waits
+    /// for that timeout chooses another.
+    public static final ClusterConfig STEADY = ClusterConfig.DEFAULT
+            .withElectionTimeout(Duration.ofSeconds(15));
     /// Between two checks of a condition, so that they leave the processor to the nodes.
     private static final long POLL_NANOS = 100_000;
     static final long WALL_ORIGIN = 1_700_000_000_000L;
@@ -242,11 +246,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public LocalCluster(Path folder, int nodes) throws Exception {
-        this(folder, nodes, ClusterConfig.DEFAULT);
+        this(folder, nodes, STEADY);
     }
 
     public LocalCluster(Path folder, CallTable calls, int nodes) throws Exception {
-        this(folder, calls, nodes, ClusterConfig.DEFAULT, MaintenanceConfig.DEFAULT,
+        this(folder, calls, nodes, STEADY, MaintenanceConfig.DEFAULT,
                 RulesVersion.NEWEST);
     }
 

@@ -25,6 +25,7 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,6 +164,7 @@ class MembershipChangeTest {
     }
 
     @Test
+    @Tag("integration")
     void deadVoterIsReplaced() throws Exception {
         var config = ClusterConfig.DEFAULT.withDeadAfter(Duration.ofSeconds(2));
         try (var cluster = new LocalCluster(folder, 3, config)) {
@@ -189,6 +191,7 @@ class MembershipChangeTest {
     }
 
     @Test
+    @Tag("integration")
     void deadVoterStaysIfReplacementIsOff() throws Exception {
         var config = ClusterConfig.DEFAULT.withDeadAfter(Duration.ZERO);
         try (var cluster = new LocalCluster(folder, 3, config)) {

@@ -36,9 +36,11 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.node.FaultyStorage.CommitFault;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Nodes whose disk is full, slow or broken.
 @Timeout(120)
+@Tag("integration")
 class NodeDiskTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Bytes KEY = Bytes.utf8("k");
@@ -157,7 +160,7 @@ class NodeDiskTest {
 
     @Test
     void everyNodeShowsThatTheDiskOfAReplicaIsFull() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();
@@ -182,7 +185,7 @@ class NodeDiskTest {
     @Test
     void clusterContinuesWhileAReplicaHasNoSpaceForEntries() throws Exception {
         var released = new CompletableFuture<Void>();
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();
@@ -207,7 +210,7 @@ class NodeDiskTest {
     @Test
     void everyNodeShowsThatTheDiskOfAReplicaIsSlow() throws Exception {
         var released = new CompletableFuture<Void>();
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();
@@ -237,7 +240,7 @@ class NodeDiskTest {
     /// Entries that cannot be committed would delay the deletes that free space.
     @Test
     void leaderRefusesWritesWhenAMajorityHasNoSpace() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(leader, Bytes.utf8("small")));
@@ -467,7 +470,7 @@ class NodeDiskTest {
 
     @Test
     void clusterContinuesWithoutANodeWhoseDiskFailed() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             assertInstanceOf(Outcome.Applied.class, put(cluster.leader(), Bytes.utf8("before")));
             var failing = cluster.leader();
             failing.disk.syncFails = true;
@@ -482,7 +485,7 @@ class NodeDiskTest {
     /// `WAIT` counts the replicas that the leader reports to have applied a write.
     @Test
     void leaderDoesNotReportEntriesThatWaitForCongestedTables() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var leader = cluster.leader();
             var replica = cluster.replica();

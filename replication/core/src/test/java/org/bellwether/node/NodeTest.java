@@ -32,6 +32,7 @@ import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.storage.StorageException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -242,8 +243,9 @@ class NodeTest {
     }
 
     @Test
+    @Tag("integration")
     void noRequestSucceedsWithoutAMajority() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             assertInstanceOf(Outcome.Applied.class, put(cluster.leader(), KEY, "v"));
             cluster.replica().stop();
             cluster.replica().stop();

@@ -9,10 +9,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A crowded host lets the leader's process run for a fifth of the time.
+@Tag("integration")
 class SlowProcessorTest {
     private static final Duration RUNNING = Duration.ofMillis(30);
     private static final long PAUSED_NANOS = Duration.ofMillis(120).toNanos();

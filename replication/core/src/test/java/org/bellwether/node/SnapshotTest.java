@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes compact their logs, and send a snapshot to nodes that need the removed entries.
+@Tag("integration")
 class SnapshotTest {
     private static final int KIB = 1024;
     private static final int VALUE_BYTES = 16 * KIB;

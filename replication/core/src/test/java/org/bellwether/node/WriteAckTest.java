@@ -24,6 +24,8 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Token;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,8 +170,9 @@ class WriteAckTest {
 
     /// An isolated leader accepts writes until it steps down.
     @Test
+    @Tag("integration")
     void writesLostInAFailoverAreReported() throws Exception {
-        try (var cluster = new LocalCluster(folder, 3)) {
+        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             put(cluster.leader(), "kept", Ack.QUORUM, TIMEOUT);
             cluster.awaitReady();
             var old = cluster.leader();

@@ -15,9 +15,11 @@ import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.log.Identity;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two processes run as the same node, because the folder of one is a copy.
+@Tag("integration")
 class DuplicateNodeTest {
     private static final EventLoops loops = EventLoops.open("peers", 3);
     private static final Identity SELF = new Identity(TestNode.id(2), TestNode.CLUSTER);

@@ -10,11 +10,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compares `cjson`, `cmsgpack`, `struct`, `bit` and `math.random` with `redis-server`, where it is
-/// installed.
+/// Compares `cjson`, `cmsgpack`, `struct`, `bit` and `math.random` with those of Redis 7.0.
+@Tag("integration")
 class RedisLibrariesTest {
     @Test
     void generatedCallsGiveTheSameResults(@TempDir Path folder) throws Exception {
@@ -26,6 +27,8 @@ class RedisLibrariesTest {
         Process redis = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port",
                 Integer.toString(port), "--save", "", "--dir", folder.toString()).start();
         try (var log = redis.inputReader(ISO_8859_1)) {
+            var version = log.lines().filter(line -> line.contains(" version=")).findFirst();
+            assumeTrue(version.orElseThrow().contains("=7.0."), "redis-server is not version 7.0");
             assertTrue(log.lines().anyMatch(line -> line.contains("Ready to accept")));
             new LuaTestHost().compare(programs,
                     evaluate(port, LuaTestHost.batch(programs) + "return results"));

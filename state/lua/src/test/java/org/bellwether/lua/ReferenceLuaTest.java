@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares generated programs with the program `lua5.1`, where it is installed.
+@Tag("integration")
 class ReferenceLuaTest {
     private static void compare(List<String> programs, Path folder) throws Exception {
         assumeTrue(LuaTestHost.isInstalled("lua5.1"), "lua5.1 is not installed");

@@ -228,7 +228,7 @@ class CommandCodecTest {
 
     @Test
     void randomBytesAreDecodedOrRefused() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
         byte[] whole = Payload.of(new Stamp(9, 0),
                 samples().stream().map(CommandCodec::encode).toList());

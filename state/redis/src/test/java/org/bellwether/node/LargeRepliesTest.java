@@ -24,7 +24,6 @@ import org.bellwether.api.Step;
 import org.bellwether.legacy.LegacyRules;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.ReplySplitter.Part;
-import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
@@ -56,7 +55,7 @@ class LargeRepliesTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 2, ClusterConfig.DEFAULT,
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 2, LocalCluster.STEADY,
                 MaintenanceConfig.DEFAULT, RulesVersion.V4);
         cluster.awaitReady();
         replica = cluster.replica();

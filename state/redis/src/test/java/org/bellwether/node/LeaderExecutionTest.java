@@ -36,10 +36,12 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The leader executes each write once, and the log carries its mutations.
+@Tag("integration")
 class LeaderExecutionTest {
     private static final Bytes KEY = Bytes.utf8("lock");
     private static final Command.Plain TRY_LOCK = new Command.Put(KEY, KEY, Condition.ABSENT);
@@ -100,7 +102,7 @@ class LeaderExecutionTest {
         assertEquals(applied, leader.metadata().appliedIndex());
 
         leader.transport.sendFilter = _ -> Optional.empty();
-        var unconfirmed = leader.store.write(TRY_LOCK, TIMEOUT).join();
+        var unconfirmed = leader.store.write(TRY_LOCK, Duration.ofMillis(500)).join();
         assertInstanceOf(Outcome.Overloaded.class, unconfirmed);
     }
 

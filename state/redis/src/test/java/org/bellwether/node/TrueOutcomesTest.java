@@ -16,6 +16,8 @@ import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
@@ -23,6 +25,7 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests outcomes whose replies are lost (ADR 31), at the real limits. The simulation
 /// covers the orders of events.
 @Timeout(120)
+@Tag("integration")
 class TrueOutcomesTest {
     private static final int MIB = 1024 * 1024;
 
@@ -39,7 +43,8 @@ class TrueOutcomesTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 3);
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, RulesVersion.NEWEST);
         cluster.awaitReady();
         leader = cluster.leader();
         replica = cluster.replica();

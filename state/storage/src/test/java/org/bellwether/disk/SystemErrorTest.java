@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class SystemErrorTest {
     }
 
     @Test
+    @Tag("integration")
     void errorIsRecognizedInTheLanguageOfTheSystem() throws Exception {
         assumeTrue(Files.exists(FULL_DEVICE));
         assumeTrue(run(List.of("localedef", "-i", "de_DE", "-f", "UTF-8",

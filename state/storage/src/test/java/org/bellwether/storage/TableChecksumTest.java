@@ -28,7 +28,7 @@ class TableChecksumTest {
 
     @Test
     void checksumDependsOnlyOnTheRows() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
         var rows = new TreeMap<Bytes, Versioned>();
         var rolling = new TableChecksum.Sum();

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `bell verify` finds a single changed value, and no difference between equal tables, also under load.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class VerifyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

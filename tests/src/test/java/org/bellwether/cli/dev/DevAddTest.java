@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `bell dev add`, and `bell dev restart` of added nodes.
+@Tag("integration")
 class DevAddTest {
     private static final int PORTS_PER_KIND = 8;
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
+@Tag("integration")
 class DevFailoverTest {
     private static final String SETTING = "redeliver-prefixes";
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `bell list`, and the pages behind it, in a cluster.
+@Tag("integration")
 class ListTest {
     private static final String PAGE = "{\"revision\":7,\"items\":["
             + "{\"key\":\"a\\\\b\\n\",\"value\":\"\\u0001\\\"ä\",\"revision\":1,\"create_revision\":1,\"version\":1},"

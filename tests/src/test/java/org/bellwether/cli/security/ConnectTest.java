@@ -18,6 +18,7 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.folder.AccessFiles;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.NodeJs;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterEach;
@@ -101,10 +102,9 @@ class ConnectTest {
     @Tag("long")
     @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void linesSurviveTheLossOfANode(boolean secure) throws Exception {
-        assumeTrue(Stream.of("curl", "redis-cli", "npm").allMatch(Terminal::has)
+        assumeTrue(Stream.of("curl", "redis-cli").allMatch(Terminal::has)
                 && start(PYTHON, "-c", "import redis").waitFor() == 0,
-                "not run: it needs curl, redis-cli, npm and python3-redis");
-        assertEquals(0, start("npm", "install", "--prefix", ".", "ioredis@5.8.2").waitFor());
+                "not run: it needs curl, redis-cli and python3-redis");
         try (var cluster = secure
                 ? TestCluster.secureWithEtcd(dir, 3)
                 : TestCluster.steadyWithRedis(dir)) {
@@ -118,7 +118,8 @@ class ConnectTest {
                     ? "--cacert " + cluster.folder(1).resolve(AccessFiles.AUTHORITIES)
                     : "") + " -u " + section("URL") + " ping"));
             var programs = List.of(start(PYTHON, paste("Python", PYTHON_PROGRAM, "client.py")),
-                    start("node", paste("Node.js", NODE_PROGRAM, "client.js")),
+                    start(NodeJs.command(Path.of(paste("Node.js", NODE_PROGRAM, "client.js")))
+                            .toArray(String[]::new)),
                     start(System.getProperty("java.home") + "/bin/java", "-cp",
                             System.getProperty("java.class.path"),
                             paste("Java", JAVA_PROGRAM, "Client.java")));

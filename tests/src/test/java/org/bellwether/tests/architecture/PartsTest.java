@@ -18,14 +18,28 @@ import org.junit.jupiter.api.Test;
 /// reads the sources, because the tests of other modules are not on the class path.
 class PartsTest {
     private static final Path ROOT = Path.of("..");
+    private static final Set<String> KINDS = Set.of("parts", "tests", "short", "full", "minutes",
+            "needs", "debian", "conda");
     private static final Pattern LONG_TAG = Pattern.compile("Tag\\(\"long\"\\)");
     private static final Pattern SUPERTYPE = Pattern.compile(" extends\\s+(\\w+)");
 
     /// @param name without `org.bellwether.`
     /// @param supertypes also those of nested classes
-    private record Source(String name, boolean isTagged, List<String> supertypes) {
+    private record Source(String name, String text, List<String> supertypes) {
+        boolean isTagged() {
+            return LONG_TAG.matcher(text).find();
+        }
+
+        boolean hasLongMethod(String method) {
+            int at = text.indexOf(" void " + method + "(");
+            if (at < 0) return false;
+            var ofClass = text.substring(0, text.indexOf("\nclass "));
+            var ofMethod = text.substring(text.lastIndexOf("\n\n", at), at);
+            return LONG_TAG.matcher(ofClass + ofMethod).find();
+        }
+
         boolean isRunByMaven() {
-            return name.endsWith("Test") || name.endsWith("IT");
+            return name.endsWith("Test");
         }
 
         boolean isIn(String packageOrClass) {
@@ -33,8 +47,10 @@ class PartsTest {
         }
     }
 
+    private record Row(String part, String kind, List<String> words) {}
+
     private final List<Source> sources = new ArrayList<>();
-    private final List<String> listed = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
 
     @BeforeEach
     void read() throws IOException {
@@ -43,8 +59,8 @@ class PartsTest {
         for (var line : Files.readAllLines(ROOT.resolve(".ci/parts"))) {
             if (line.isBlank() || line.startsWith("#")) continue;
             var words = List.of(line.strip().split(" +", -1));
-            assertTrue(Set.of("tests", "debian", "conda").contains(words.get(1)), line);
-            if (words.get(1).equals("tests")) listed.addAll(words.subList(2, words.size()));
+            assertTrue(KINDS.contains(words.get(1)), line);
+            rows.add(new Row(words.get(0), words.get(1), words.subList(2, words.size())));
         }
     }
 
@@ -55,7 +71,7 @@ class PartsTest {
                 sources.add(new Source(
                         directory.relativize(file).toString().replace(".java", "").replace('/',
                                 '.'),
-                        LONG_TAG.matcher(text).find(),
+                        text,
                         SUPERTYPE.matcher(text).results().map(found -> found.group(1)).toList()));
             }
         }
@@ -66,15 +82,62 @@ class PartsTest {
         var tagged = sources.stream().filter(Source::isTagged).toList();
         assertTrue(tagged.size() > 50, "only " + tagged);
         assertEquals(List.of(), tagged.stream().flatMap(this::classesThatRun)
-                .filter(source -> listed.stream().noneMatch(source::isIn)).map(Source::name)
+                .filter(source -> words("tests").noneMatch(source::isIn)).map(Source::name)
                 .toList(),
-                "add these to .ci/parts; their names must end in Test or IT");
+                "add these to .ci/parts; their names must end in Test");
     }
 
     @Test
     void everyNameInTheTableHasTests() {
-        assertEquals(List.of(), listed.stream()
+        assertEquals(List.of(), words("tests")
                 .filter(name -> sources.stream().noneMatch(source -> source.isIn(name))).toList());
+    }
+
+    /// Surefire ignores a name that matches nothing, so a renamed test would silently leave CI.
+    @Test
+    void everyNameInAShortFormIsALongTest() {
+        assertEquals(List.of(),
+                words("short").filter(word -> !word.startsWith("-") && !isLongTest(word)).toList());
+    }
+
+    @Test
+    void everyPartHasAShortFormAndDeadlines() {
+        assertEquals(partsWith("tests"), partsWith("short"));
+        assertTrue(partsWith("minutes").containsAll(partsWith("tests")));
+        assertTrue(partsWith("tests").containsAll(words("parts").toList()));
+    }
+
+    /// With either mistake, CI would blame the machine, and pass without the part.
+    @Test
+    void needsAreKnown_andTheLockFileFitsItsPackages() throws IOException {
+        var checks = Files.readString(ROOT.resolve(".ci/programs.sh"));
+        assertEquals(List.of(),
+                words("needs").filter(need -> !checks.contains("  " + need + ") ")).toList());
+        assertEquals(directDependencies("package.json"), directDependencies("package-lock.json"));
+    }
+
+    private static String directDependencies(String file) throws IOException {
+        var json = Files.readString(Path.of("src/test/npm", file)).replaceAll("\\s", "");
+        int start = json.indexOf("\"dependencies\"");
+        return json.substring(start, json.indexOf('}', start));
+    }
+
+    private Stream<String> words(String kind) {
+        return rows.stream().filter(row -> row.kind().equals(kind))
+                .flatMap(row -> row.words().stream());
+    }
+
+    private List<String> partsWith(String kind) {
+        return rows.stream().filter(row -> row.kind().equals(kind)).map(Row::part).distinct()
+                .toList();
+    }
+
+    /// @param name a package, a class, or `CLASS#METHOD`
+    private boolean isLongTest(String name) {
+        var halves = name.split("#", 2);
+        return sources.stream().filter(Source::isTagged).flatMap(this::classesThatRun)
+                .anyMatch(source -> source.isIn(halves[0])
+                        && (halves.length == 1 || source.hasLongMethod(halves[1])));
     }
 
     /// Returns the classes that Maven must start for the tests of this file.

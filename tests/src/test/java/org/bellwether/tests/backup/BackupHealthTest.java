@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Backups are healthy only while they restore the newest writes, and an orderly end uploads those.
 @Timeout(300)
+@Tag("integration")
 class BackupHealthTest extends SingleNodeFixture {
     private static final String RARELY = "--log-every 1h --every 9999d";
     private static final String NO_GAP = "\nbellwether_backup_last_gap_timestamp_seconds 0";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `bell backup`, `restore`, `recover` and `check` from the command line.
+@Tag("integration")
 class BackupTest {
     private final int port = Ports.row(8);
 

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.Timeout;
 /// Whatever happens to an object of an archive, a restore is complete, or fails and names the last point
 /// in time that works.
 @Timeout(300)
+@Tag("integration")
 class DamagedArchiveTest extends SingleNodeFixture {
-    private static final long SEED = Long.getLong("seed", 1);
+    private static final long SEED = Long.getLong("bellwether.seed", 1);
     private static final int KEYS = 5;
     private static final String FULL = "full-[\\d-]+";
 

@@ -18,10 +18,12 @@ import org.bellwether.server.folder.FolderOwner;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.LocalServers;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Root works on the folder of a node that runs as another user.
+@Tag("integration")
 class FolderOwnerTest {
     private static final int SERVICE = 54_321;
 

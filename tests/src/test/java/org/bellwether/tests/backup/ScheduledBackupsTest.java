@@ -41,7 +41,7 @@ import redis.clients.jedis.Jedis;
 @Timeout(600)
 class ScheduledBackupsTest {
     private static final int MOMENTS = 10;
-    private static final long SEED = Long.getLong("seed", 1);
+    private static final long SEED = Long.getLong("bellwether.seed", 1);
 
     private final Random random = new Random(SEED);
 

@@ -17,6 +17,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /// One node in the process of the test uploads to a folder.
 @Timeout(300)
+@Tag("integration")
 class SingleNodeBackupsTest extends SingleNodeFixture {
     @Test
     void momentBeforeAFlushIsRestored() throws Exception {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(400)
 class StrictBucketTest extends SingleNodeFixture {
-    private static final long SEED = Long.getLong("seed", 1);
+    private static final long SEED = Long.getLong("bellwether.seed", 1);
 
     private StrictBucket bucket;
     private BellProcess node;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.tests.harness.BellProgram;
+import org.bellwether.tests.harness.Terminal;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,10 +106,10 @@ class RenderingTest {
 
     @Test
     void alertsAreValid_andConcernOnlyTheirRelease(@TempDir Path dir) throws IOException {
-        assumeTrue(System.getenv("TEST_PROMTOOL") != null, "not run: it needs promtool");
+        assumeTrue(Terminal.has("promtool"), "not run: it needs promtool");
         var rules = HOST.run(TEMPLATE + "--set monitoring.prometheusRule=true"
                 + " -s templates/monitoring.yaml | sed '1,/^spec:/d; s/^  //'");
-        HOST.run("$TEST_PROMTOOL check rules " + Files.writeString(dir.resolve("rules"), rules));
+        HOST.run("promtool check rules " + Files.writeString(dir.resolve("rules"), rules));
         var matcher = "{job=\"store/shop-bellwether\"";
         assertContains(" up" + matcher, rules);
         assertContains("bellwether_leader_known" + matcher, rules);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `bell dev` in a process of its own, as in the README.
+@Tag("integration")
 class DevTest {
     private final int ports = Ports.row(20);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that know each other by host names, as containers do.
+@Tag("integration")
 class HostNamesTest {
     private final int port = Ports.row(4);
 

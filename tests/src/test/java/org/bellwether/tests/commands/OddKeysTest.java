@@ -15,12 +15,14 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Keys are bytes, also if they look like paths, line breaks or commands for a terminal.
 @Timeout(120)
+@Tag("integration")
 class OddKeysTest {
     private static final String MARK = "planted";
     /// Percent-encoded. `%c0%ae` and `%c0%af` are over-long UTF-8 for a dot and a slash.

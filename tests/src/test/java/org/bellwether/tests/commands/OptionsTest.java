@@ -10,10 +10,12 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Options that contradict each other are refused before any node is contacted.
+@Tag("integration")
 class OptionsTest {
     private static void expectRefusal(String mention, String... args) {
         var said = Typed.run(Exit.USAGE, args);

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Input, output, arguments and environment of `bell` in a shell.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class ShellTest {
     private final int port = Ports.row(2);
     private final String http = "127.0.0.1:" + port;

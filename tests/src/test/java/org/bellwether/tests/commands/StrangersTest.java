@@ -21,6 +21,7 @@ import org.bellwether.tests.harness.Stranger;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// `bell` does not trust the answers of other programs at the address of a node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class StrangersTest {
     private final int port = Ports.row(3);
     private final String http = "127.0.0.1:" + port;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Real clients of etcd work while the leader dies.
 @Timeout(300)
+@Tag("integration")
 class EtcdClientsTest {
     private static final int WRITES = 40;
 
@@ -119,7 +120,7 @@ class EtcdClientsTest {
     @Test
     @Tag("long")
     void etcd3OfNpm() throws Exception {
-        survivesTheLeader(ApplicationCluster.node(dir, "etcd3.js", List.of("etcd3@1.1.2")),
+        survivesTheLeader(ApplicationCluster.node("etcd3.js"),
                 EtcdClientsTest::endpointsOf);
     }
 

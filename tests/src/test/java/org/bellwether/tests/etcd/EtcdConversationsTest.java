@@ -20,6 +20,7 @@ import org.bellwether.etcd.proto.WatchRequest;
 import org.bellwether.etcd.rpc.JsonMessages;
 import org.bellwether.frontend.json.JsonValues;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A real etcd and a node get the same random requests, and must give the same answers. Each
 /// conversation ends with a watch over its changes.
 @Timeout(1_800)
+@Tag("integration")
 class EtcdConversationsTest {
     private static final int REQUESTS = 25;
     private static final String LAST_KEY = "c";

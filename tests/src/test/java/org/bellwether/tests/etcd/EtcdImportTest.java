@@ -14,12 +14,14 @@ import org.bellwether.etcd.rpc.JsonMessages;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `bell import etcd://…` from a real etcd that takes random requests meanwhile.
 @Timeout(300)
+@Tag("integration")
 class EtcdImportTest {
     @Test
     void keysKeepTheirRevisionsAndLeases_throughACompactionAndARestart(@TempDir Path dir)

@@ -57,7 +57,7 @@ class KubernetesTest {
                 + " such as that of conda-forge's kubernetes-server");
         try (var cluster = TestCluster.largeWithEtcd(dir.resolve("cluster"));
                 var api = startApiServer(program, cluster);
-                var neighbours = new RedisNeighbours(dir, cluster)) {
+                var neighbours = new RedisNeighbours(cluster)) {
             var start = versionOf(json(call("GET", MAPS, "")));
             var events = new ConcurrentHashMap<String, Integer>();
             var watcher = Thread.ofVirtual().start(() -> watch(start, events));

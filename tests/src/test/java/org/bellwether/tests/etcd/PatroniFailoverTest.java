@@ -123,7 +123,7 @@ class PatroniFailoverTest {
             primary.awaitLog("the leader with the lock");
             primary.awaitResult("CREATE TABLE orders AS SELECT 1 AS id", "");
             try (var replica = start("two", cluster);
-                    var neighbours = new RedisNeighbours(dir, cluster)) {
+                    var neighbours = new RedisNeighbours(cluster)) {
                 replica.awaitLog("following a leader");
                 replica.awaitResult("SELECT id FROM orders", "1");
                 var leader = RangeRequest.newBuilder()

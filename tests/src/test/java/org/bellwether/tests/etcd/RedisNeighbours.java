@@ -2,13 +2,11 @@ package org.bellwether.tests.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.redis.ApplicationCluster;
-import org.bellwether.tests.redis.QueueLibrary;
 import redis.clients.jedis.Jedis;
 
 /// The Redis clients that share a cluster with a client of etcd: BullMQ at full speed, and a cache.
@@ -16,11 +14,10 @@ final class RedisNeighbours implements AutoCloseable {
     private final TestCluster cluster;
     private final BellProcess bullMq;
 
-    /// @param dir for the packages of npm
-    RedisNeighbours(Path dir, TestCluster cluster) throws InterruptedException {
+    RedisNeighbours(TestCluster cluster) {
         this.cluster = cluster;
         this.bullMq = BellProcess.startAs(
-                ApplicationCluster.node(dir, "bullmq-load.js", QueueLibrary.BULLMQ_PACKAGES),
+                ApplicationCluster.node("bullmq-load.js"),
                 cluster.nodes().stream().map(node -> Integer.toString(cluster.resp(node).port()))
                         .toArray(String[]::new));
     }

@@ -11,12 +11,14 @@ import java.util.List;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.tests.harness.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `etcdctl` on a cluster with TLS and users.
 @Timeout(180)
+@Tag("integration")
 class SecureEtcdTest {
     private static final String ADMIN = "--user=admin:" + TestCluster.ADMIN_PASSWORD;
     private static final String APP = "--user=app:password-of-app";

@@ -16,6 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.bellwether.cli.terminal.TextTable;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
@@ -30,8 +31,10 @@ final class FailoverRun implements AutoCloseable {
     static final String RESTARTS = "restarts";
     private static final String PAUSES = "pauses";
     private static final String KILLS = "kills";
-    private static final List<QueueLibrary> LIBRARIES = List.of(QueueLibrary.SIDEKIQ,
-            QueueLibrary.CELERY, QueueLibrary.RQ, QueueLibrary.BULLMQ);
+    private static final List<QueueLibrary> LIBRARIES = Stream
+            .of(System.getProperty("bellwether.failover.libraries", "sidekiq,celery,rq,bullmq")
+                    .toUpperCase(Locale.ROOT).split(",", -1))
+            .map(QueueLibrary::valueOf).toList();
     private static final int TICKS_PER_SECOND = 20;
     /// HAProxy needs two seconds to use a server again.
     private static final int TICKS_BETWEEN_EVENTS = 2 * TICKS_PER_SECOND;
@@ -57,7 +60,7 @@ final class FailoverRun implements AutoCloseable {
         haProxy = BellProcess.startAs(List.of("haproxy", "-db", "-f"), Files
                 .writeString(dir.resolve("haproxy.cfg"), servers.haProxyConfig(port)).toString());
         for (var library : LIBRARIES) {
-            var program = library.program(dir);
+            var program = library.program();
             for (var route : ClientRoute.values()) {
                 var name = (library + "-" + route).toLowerCase(Locale.ROOT);
                 var settings = route.settings(library, applications.size(),

@@ -19,10 +19,12 @@ import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A disk whose sync fails: a small C library in front of libc returns the error. Skipped without a C compiler.
+@Tag("integration")
 class FailingSyncTest {
     private static final String SHIM = """
             #define _GNU_SOURCE

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes on a small file system, which is filled to the last byte. Skipped if mounting is not allowed.
+@Tag("integration")
 class FullDiskTest {
     private static final int VALUE_BYTES = 200_000;
     private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -46,8 +46,9 @@ class KillPointsTest {
         if (!point.isInTheProgram()) throw new AssertionError(point.whyItCannotBeReached());
     }
 
-    /// The one kill of the usual suite.
+    /// The one kill that is no long test.
     @Test
+    @Tag("integration")
     void killDuringAWriteLosesNothing() throws Exception {
         try (var cluster = cluster();
                 var traffic = new Traffic(cluster, SEED + 4, CLIENTS)) {

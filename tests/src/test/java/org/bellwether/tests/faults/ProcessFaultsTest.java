@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kills, suspends and stops real node processes while clients use them. All tests share one cluster.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class ProcessFaultsTest {
     private static final long SEED = 20_261_123;
     private static final int SOME = 30;
@@ -44,25 +45,6 @@ class ProcessFaultsTest {
     @AfterAll
     void stop() {
         cluster.close();
-    }
-
-    @Test
-    @Tag("long")
-    void writesSurviveAKilledLeader() throws Exception {
-        try (var traffic = new Traffic(cluster, SEED)) {
-            int leader = cluster.awaitLeader(cluster.nodes());
-            traffic.awaitAcknowledged(SOME, cluster.nodes());
-
-            cluster.kill(leader);
-            int next = cluster.awaitLeader(cluster.others(leader));
-            assertNotEquals(leader, next);
-            traffic.awaitAcknowledged(SOME, cluster.others(leader));
-
-            cluster.start(leader);
-            traffic.awaitAcknowledged(SOME, cluster.nodes());
-            traffic.expectOneStory();
-            cluster.awaitLevel();
-        }
     }
 
     /// Redis clients use all kinds of writes, and Lua scripts. The leader is killed and restarts, and the next leader is

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Bits flip in the table files of a stopped node. It reports or refuses damaged data, and never serves it.
+@Tag("integration")
 class RottenDiskTest {
     private static final int KEYS = 60;
     private static final int VALUE_BYTES = 500_000;

@@ -153,7 +153,7 @@ public final class BellProcess implements AutoCloseable {
 
     public static void signal(long pid, String name) {
         try {
-            int code = new ProcessBuilder("kill", "-" + name, Long.toString(pid)).inheritIO()
+            int code = new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + pid).inheritIO()
                     .start().waitFor();
             if (code != 0)
                 throw new AssertionError("kill -" + name + " " + pid + " ended with " + code);

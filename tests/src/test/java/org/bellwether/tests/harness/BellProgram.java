@@ -54,6 +54,8 @@ public final class BellProgram {
             "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
     /// On a busy machine, a JVM needs more than a minute to start without the cache, or to write it.
     private static final Duration CACHE_TIMEOUT = Duration.ofMinutes(10);
+    /// `mvn verify` starts too few processes for the training to pay off. A JVM ignores a missing cache.
+    private static final boolean USES_CACHE = Boolean.getBoolean("bellwether.test.aot");
     private static final String FOLDERS = "program-";
     private static final int CLASS_MAGIC = 0xCAFEBABE;
     /// The lower byte of the version in a class file.
@@ -149,7 +151,7 @@ public final class BellProgram {
                     deleteOld(target);
                     made.unpack();
                 }
-                if (!Files.exists(made.cache)) made.train(how);
+                if (USES_CACHE && !Files.exists(made.cache)) made.train(how);
                 return made;
             }
         } catch (IOException broken) {

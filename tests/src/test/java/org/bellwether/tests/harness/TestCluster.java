@@ -49,7 +49,6 @@ import org.bellwether.transport.Ports;
 /// changes only if it hands over, or if its process ends. The others have the timing of production.
 public final class TestCluster implements AutoCloseable {
     public static final String ADMIN_PASSWORD = "password-of-admin";
-    private static final Duration PATIENCE = Duration.ofMillis(2_500);
     private static final String STEADY_OPTION = "-D" + ServerConfig.ELECTION_MILLIS_PROPERTY
             + "=15000";
 
@@ -78,6 +77,12 @@ public final class TestCluster implements AutoCloseable {
     /// How the JVMs of the nodes run.
     private enum Mode {
         USUAL, DEBUGGABLE, STEADY, LARGE, ONE_GIGABYTE;
+
+        /// The nodes of a steady cluster are only slow. Others may be suspended, and then clients must
+        /// move on.
+        Duration requestTimeout() {
+            return Duration.ofMillis(this == STEADY ? Await.TIMEOUT_MILLIS : 2_500);
+        }
 
         List<String> jvmOptions() {
             return switch (this) {
@@ -189,7 +194,7 @@ public final class TestCluster implements AutoCloseable {
                                     : RespAddresses.NONE));
         }
         var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(PATIENCE);
+                .connectTimeout(mode.requestTimeout());
         if (secure) {
             var initial = InitialSecurity.create(null, ADMIN_PASSWORD, true,
                     System.currentTimeMillis());
@@ -485,7 +490,7 @@ public final class TestCluster implements AutoCloseable {
             request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(
                     (InitialSecurity.ADMIN + ":" + ADMIN_PASSWORD).getBytes(UTF_8)));
         }
-        return request.timeout(PATIENCE)
+        return request.timeout(mode.requestTimeout())
                 .method(method, method.equals("GET")
                         ? BodyPublishers.noBody()
                         : BodyPublishers.ofByteArray(body))

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,16 +21,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Limits;
+import org.bellwether.disk.OnDisk;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.AnnotatedElementContext;
-import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.io.TempDirFactory;
 
 /// Three nodes in cgroups of exactly their `--memory-limit` take the largest requests of every kind,
 /// while one replica is paused now and then. In each round, all clients begin at once, and repeat their
@@ -51,18 +48,9 @@ class ContainerLimitTest {
     private final List<ConfinedNode> nodes = new ArrayList<>();
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
     private volatile boolean isSecondHalf;
+    /// Files in a memory file system would count for the cgroup.
     @TempDir(factory = OnDisk.class)
     private Path dir;
-
-    /// Files in a memory file system would count for the cgroup.
-    static final class OnDisk implements TempDirFactory {
-        @Override
-        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context)
-                throws IOException {
-            return Files.createTempDirectory(
-                    Files.createDirectories(Path.of("target")).toAbsolutePath(), "confined");
-        }
-    }
 
     @AfterEach
     void stop() throws IOException {

@@ -3,6 +3,7 @@ package org.bellwether.tests.heap;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +28,24 @@ record MemoryGroup(Path dir, boolean isVersion1) implements AutoCloseable {
                 "" + limitBytes);
         Files.writeString(
                 group.dir.resolve(group.isVersion1 ? "memory.swappiness" : "memory.swap.max"), "0");
+        Runtime.getRuntime().addShutdownHook(new Thread(group::removeIfLeft));
         return group;
+    }
+
+    /// The signal that interrupts a test run does not reach these processes, which have their own session.
+    private void removeIfLeft() {
+        if (!Files.exists(dir)) return;
+        try {
+            for (var pid : Files.readAllLines(dir.resolve("cgroup.procs"))) {
+                ProcessHandle.of(Long.parseLong(pid)).ifPresent(process -> {
+                    process.destroyForcibly();
+                    process.onExit().join();
+                });
+            }
+            close();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /// Returns the words before a command that runs in this group, with the environment of `./bell`.

@@ -41,6 +41,7 @@ import redis.clients.jedis.Jedis;
 /// An import of files loads every byte, or changes nothing and says what is missing.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
+@Tag("integration")
 class FileImportTest {
     private Path dir;
     private ImportNode cluster;

@@ -27,6 +27,7 @@ import redis.clients.jedis.Jedis;
 
 /// Neither side of an import loses what may be the only copy, and the source does not depend on the import.
 @Timeout(300)
+@Tag("integration")
 class LastCopyTest {
     private static final int KEYS = 1_000;
 

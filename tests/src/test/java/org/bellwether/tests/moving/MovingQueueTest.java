@@ -7,7 +7,6 @@ import java.util.List;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.redis.ApplicationCluster;
-import org.bellwether.tests.redis.QueueLibrary;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class MovingQueueTest {
     @Test
-    void noJobIsLostOrDoneTwice(@TempDir Path dir, @TempDir Path libraries) throws Exception {
-        var command = ApplicationCluster.node(libraries, "moving.js", QueueLibrary.BULLMQ_PACKAGES);
+    void noJobIsLostOrDoneTwice(@TempDir Path dir) throws Exception {
+        var command = ApplicationCluster.node("moving.js");
         try (var source = SourceServer.start(SourceServer.USUAL, dir);
                 var cluster = new MovingCluster(dir);
                 var redis = source.connect();

@@ -42,7 +42,7 @@ public final class RandomWrites {
     private CompletableFuture<Void> thread = CompletableFuture.completedFuture(null);
 
     public RandomWrites() {
-        long seed = Long.getLong("seed", 1);
+        long seed = Long.getLong("bellwether.seed", 1);
         System.out.println("RandomWrites has the seed " + seed);
         this.random = new SplittableRandom(seed);
     }

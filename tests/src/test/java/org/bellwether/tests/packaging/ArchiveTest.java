@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The archive that users download works with its own Java runtime, and with a jar that must
-/// contain all classes and files that are looked up by name. [PackageIT] tests the other packages.
+/// contain all classes and files that are looked up by name. [PackageTest] tests the other packages.
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the packages are built on Linux")
 @Tag("long")
 class ArchiveTest {

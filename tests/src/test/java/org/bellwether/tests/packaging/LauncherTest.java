@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -34,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// The script `bell` in a checkout: it finds a JDK, builds the program, and chooses the flags of the JVM.
+@Tag("integration")
 class LauncherTest {
     /// Services often run without the variable `HOME`.
     @Test
@@ -206,8 +206,12 @@ class LauncherTest {
     private static String run(int exitCode, Path checkout, Path jdk,
             Map<String, String> environment,
             String... args) throws Exception {
-        var command = new ArrayList<>(List.of("bash", checkout.resolve("bell").toString()));
+        var command = new ArrayList<>(List.of("/bin/bash", checkout.resolve("bell").toString()));
         command.addAll(List.of(args));
+        // With this capability, root could write to a directory that is read-only.
+        if (System.getProperty("user.name").equals("root"))
+            command.addAll(0,
+                    List.of("setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override"));
         var script = new ProcessBuilder(command).redirectErrorStream(true);
         script.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS",
                 "BELLWETHER_NODE_FLAGS", "BELL_JAR"));
@@ -267,8 +271,7 @@ class LauncherTest {
         run(dir, dir, Map.of(), "version");
         Files.setLastModifiedTime(source, FileTime.from(Instant.now()));
         var target = dir.resolve("cli/target");
-        assumeTrue(target.toFile().setWritable(false) && !Files.isWritable(target),
-                "the superuser may write to every folder");
+        assertTrue(target.toFile().setWritable(false));
         assertEquals("ran\n", run(dir, dir, Map.of(), "version"));
     }
 

@@ -1,8 +1,5 @@
 package org.bellwether.tests.redis;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +10,7 @@ import java.util.stream.Stream;
 import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
-import org.bellwether.tests.harness.Terminal;
+import org.bellwether.tests.harness.NodeJs;
 import org.bellwether.tests.harness.TestCluster;
 import redis.clients.jedis.Jedis;
 
@@ -52,15 +49,9 @@ public final class ApplicationCluster implements AutoCloseable {
         }
     }
 
-    /// Installs the packages in the folder, and returns the command that runs the file.
-    public static List<String> node(Path dir, String file, List<String> packages)
-            throws InterruptedException {
-        assumeTrue(Terminal.has("npm"), "npm is not on the PATH");
-        var install = Stream.of("npm", "install", "--prefix", dir.toString(), "--ignore-scripts",
-                "--silent");
-        assertTrue(succeeds(Stream.concat(install, packages.stream()).toArray(String[]::new)));
-        return List.of("env", "NODE_PATH=" + dir.resolve("node_modules"), "node",
-                PROGRAMS.resolve(file).toString());
+    /// Returns the command that runs one of the programs for Node.js.
+    public static List<String> node(String file) {
+        return NodeJs.command(PROGRAMS.resolve(file));
     }
 
     List<String> ports() {

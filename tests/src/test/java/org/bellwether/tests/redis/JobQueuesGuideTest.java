@@ -35,13 +35,11 @@ class JobQueuesGuideTest {
         HAPROXY, SENTINEL
     }
 
-    private Path dir;
     private GuideCluster cluster;
     private int requests;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        dir = folder;
+    void start(@TempDir Path dir) throws Exception {
         cluster = new GuideCluster(dir);
         cluster.create();
         cluster.follow(PAGE);
@@ -60,7 +58,7 @@ class JobQueuesGuideTest {
     @ParameterizedTest
     @EnumSource
     void sidekiqSurvivesTheLossOfEachNode(Way way) throws Exception {
-        var program = QueueLibrary.SIDEKIQ.program(dir);
+        var program = QueueLibrary.SIDEKIQ.program();
         enableRedelivery("sidekiq");
         var settings = cluster.block(PAGE, "ruby", "localhost").replaceFirst("(?m)^(?=Sidekiq)",
                 Matcher.quoteReplacement(reach(way, "ruby")));
@@ -70,7 +68,7 @@ class JobQueuesGuideTest {
 
     @Test
     void celerySurvivesTheLossOfEachNode() throws Exception {
-        var program = QueueLibrary.CELERY.program(dir);
+        var program = QueueLibrary.CELERY.program();
         enableRedelivery("celery");
         cluster.startHaProxy();
         expectJobsDone("celery", program,
@@ -80,7 +78,7 @@ class JobQueuesGuideTest {
     @ParameterizedTest
     @EnumSource
     void bullMqSurvivesTheLossOfEachNode(Way way) throws Exception {
-        expectJobsDone("bullmq", QueueLibrary.BULLMQ.program(dir), settingsOfBullMq(way));
+        expectJobsDone("bullmq", QueueLibrary.BULLMQ.program(), settingsOfBullMq(way));
     }
 
     @ParameterizedTest
@@ -89,7 +87,7 @@ class JobQueuesGuideTest {
         enableRedelivery("rq");
         var restarting = Stream
                 .concat(Stream.of("sh", "-c", "while kill -0 $PPID; do \"$@\"; done", "sh"),
-                        QueueLibrary.RQ.program(dir).stream())
+                        QueueLibrary.RQ.program().stream())
                 .toList();
         expectJobsDone("rq", restarting, cluster.save("settings.py",
                 cluster.block(PAGE, "python", "Worker(") + reach(way, "python")));
@@ -97,12 +95,12 @@ class JobQueuesGuideTest {
 
     @Test
     void laravelSurvivesTheLossOfEachNode() throws Exception {
-        expectJobsDone("laravel", QueueLibrary.LARAVEL.program(dir), settingsOfLaravel());
+        expectJobsDone("laravel", QueueLibrary.LARAVEL.program(), settingsOfLaravel());
     }
 
     @Test
     void bullMqDeletesCompletedJobsInParts() throws Exception {
-        var program = QueueLibrary.BULLMQ.program(dir);
+        var program = QueueLibrary.BULLMQ.program();
         var settings = settingsOfBullMq(Way.HAPROXY);
         var wayOut = cluster.save("way-out.js", "module.exports = async (queue) => {\n"
                 + cluster.block(BACKLOGS, "js", "queue.clean") + "};");
@@ -111,7 +109,7 @@ class JobQueuesGuideTest {
 
     @Test
     void laravelMovesDueJobsInParts() throws Exception {
-        var program = QueueLibrary.LARAVEL.program(dir);
+        var program = QueueLibrary.LARAVEL.program();
         var wayOut = "<?php\n" + cluster.block(BACKLOGS, "php", "zrangebyscore");
         expectSuccess(cluster.start("laravel", program, "move", settingsOfLaravel(),
                 cluster.save("way-out.php", wayOut)));

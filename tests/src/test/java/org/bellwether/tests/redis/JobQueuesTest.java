@@ -56,29 +56,29 @@ class JobQueuesTest {
 
     @Test
     void bullMqLosesNoJob() throws Exception {
-        expectJobsDone(QueueLibrary.BULLMQ.program(dir), () -> 0);
+        expectJobsDone(QueueLibrary.BULLMQ.program(), () -> 0);
     }
 
     @Test
     void scriptsOfBullMqForThousandsOfJobsStayWithinTheLimits() throws Exception {
-        var program = cluster.start(node(dir, "bullmq-bulk.js", QueueLibrary.BULLMQ_PACKAGES),
+        var program = cluster.start(node("bullmq-bulk.js"),
                 cluster.ports().getFirst());
         assertEquals(0, program.awaitExitWithin(Duration.ofMinutes(5)), program.text());
     }
 
     @Test
     void beeQueueLosesNoJob() throws Exception {
-        expectJobsDone(node(dir, "bee-queue.js", List.of("bee-queue@2.0.0")), () -> 0);
+        expectJobsDone(node("bee-queue.js"), () -> 0);
     }
 
     @Test
     void withoutRedelivery_celeryLosesOnlyJobsWhosePopGotNoReply() throws Exception {
-        expectJobsDone(QueueLibrary.CELERY.program(dir), cluster::unansweredPops);
+        expectJobsDone(QueueLibrary.CELERY.program(), cluster::unansweredPops);
     }
 
     @Test
     void withoutRedelivery_sidekiqLosesOnlyJobsWhosePopGotNoReply() throws Exception {
-        expectJobsDone(QueueLibrary.SIDEKIQ.program(dir), cluster::unansweredPops);
+        expectJobsDone(QueueLibrary.SIDEKIQ.program(), cluster::unansweredPops);
     }
 
     private void expectJobsDone(List<String> program, IntSupplier lostMax) {

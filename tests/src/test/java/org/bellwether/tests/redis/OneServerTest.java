@@ -34,6 +34,7 @@ import redis.clients.jedis.util.SafeEncoder;
 /// Three nodes look like one Redis server, whichever node a client meets.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
+@Tag("integration")
 class OneServerTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private TestCluster cluster;

@@ -5,21 +5,16 @@ import static org.bellwether.tests.redis.ApplicationCluster.PYTHON;
 import static org.bellwether.tests.redis.ApplicationCluster.succeeds;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.nio.file.Path;
 import java.util.List;
 
 /// A published job queue, with its program in `applications`.
 public enum QueueLibrary {
     BULLMQ, SIDEKIQ, CELERY, RQ, LARAVEL;
 
-    public static final List<String> BULLMQ_PACKAGES = List.of("bullmq@6.9.0", "ioredis@5.8.2");
-
     /// Returns the command that runs the program. Skips the test if the library is missing.
-    ///
-    /// @param dir a folder for packages that must be fetched
-    public List<String> program(Path dir) throws InterruptedException {
+    public List<String> program() throws InterruptedException {
         return switch (this) {
-            case BULLMQ -> ApplicationCluster.node(dir, "bullmq.js", BULLMQ_PACKAGES);
+            case BULLMQ -> ApplicationCluster.node("bullmq.js");
             case SIDEKIQ -> {
                 assumeTrue(succeeds("ruby", "-e", "require 'sidekiq'"),
                         "ruby-sidekiq is not installed");

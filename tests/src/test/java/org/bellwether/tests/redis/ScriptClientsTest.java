@@ -15,7 +15,6 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.codec.ByteArrayCodec;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.tests.harness.Await;
-import org.bellwether.tests.harness.Terminal;
+import org.bellwether.tests.harness.NodeJs;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,19 +86,17 @@ class ScriptClientsTest {
 
     @Test
     void bucket4jAndTheLockOfRedisPyHoldThroughTheLeadersDeath() throws Exception {
-        var libraries = new ArrayList<>(List.of(startBucket4j()));
-        if (Files.isExecutable(Path.of(PYTHON)) && run(PYTHON, "-c", "import redis") == 0)
-            libraries.add(startProgram(PYTHON, "python-lock.py", 1));
-        expectLimitsThroughFailover(libraries);
+        assumeTrue(ApplicationCluster.succeeds(PYTHON, "-c", "import redis"),
+                "python3-redis is not installed");
+        var lock = List.of(PYTHON, PROGRAMS.resolve("python-lock.py").toString());
+        expectLimitsThroughFailover(List.of(startBucket4j(), startProgram(lock, 1)));
     }
 
     @Test
     void redlockAndRateLimiterFlexibleHoldThroughTheLeadersDeath() throws Exception {
-        assumeTrue(Terminal.has("npm"), "npm is not on the PATH");
-        assertEquals(0, run("npm", "install", "--prefix", dir.toString(), "--ignore-scripts",
-                "--silent", "ioredis@5.8.2", "redlock@4.2.0", "rate-limiter-flexible@11.7.1"));
-        expectLimitsThroughFailover(List.of(startProgram("node", "redlock.js", 1),
-                startProgram("node", "rate-limiter.js", LIMIT)));
+        expectLimitsThroughFailover(
+                List.of(startProgram(NodeJs.command(PROGRAMS.resolve("redlock.js")), 1),
+                        startProgram(NodeJs.command(PROGRAMS.resolve("rate-limiter.js")), LIMIT)));
     }
 
     /// A request with an unknown outcome may use up a token, so single rounds may stay below the limit.
@@ -116,22 +113,15 @@ class ScriptClientsTest {
         }
     }
 
-    private static int run(String... command) throws IOException, InterruptedException {
-        return new ProcessBuilder(command).redirectOutput(Redirect.DISCARD)
-                .redirectError(Redirect.INHERIT).start().waitFor();
-    }
-
     private List<Integer> followerPorts() {
         return cluster.others(leader).stream().map(node -> cluster.resp(node).port()).toList();
     }
 
-    private Library startProgram(String interpreter, String file, int most) throws IOException {
-        var command = new ArrayList<>(List.of(interpreter, PROGRAMS.resolve(file).toString()));
+    private Library startProgram(List<String> program, int most) throws IOException {
+        var command = new ArrayList<>(program);
         followerPorts().forEach(port -> command.add(port.toString()));
-        var builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
-        builder.environment().put("NODE_PATH", dir.resolve("node_modules").toString());
-        var process = builder.start();
-        var library = new Library(file, most);
+        var process = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
+        var library = new Library(program.getLast(), most);
         var reader = Thread.ofPlatform().start(() -> process.inputReader(UTF_8).lines()
                 .forEach(line -> library.rounds().add(Integer.valueOf(line))));
         opened.add(() -> {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,14 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(600)
 class SpreadClientsTest {
-    private static final List<String> SOCKET_IO = List.of("socket.io@4.8.1",
-            "socket.io-client@4.8.1", "@socket.io/redis-adapter@8.3.0");
-
     @Test
-    void socketIoAndBullMqSeeAllTheirPeersAfterARestartOfEachNode(@TempDir Path dir,
-            @TempDir Path libraries) throws Exception {
-        var command = ApplicationCluster.node(libraries, "spread.js",
-                Stream.concat(SOCKET_IO.stream(), QueueLibrary.BULLMQ_PACKAGES.stream()).toList());
+    void socketIoAndBullMqSeeAllTheirPeersAfterARestartOfEachNode(@TempDir Path dir)
+            throws Exception {
+        var command = ApplicationCluster.node("spread.js");
         try (var cluster = new ApplicationCluster(dir)) {
             var program = cluster.start(command, cluster.nodePorts().toArray(String[]::new));
             program.awaitLine("ready");

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes that listen on all addresses of their machine, and announce the address where others reach them.
+@Tag("integration")
 class AdvertiseTest {
     private final int port = Ports.row(8);
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A node that cannot start prints the reason in one line, exits with 2, and changes no file.
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class StartRefusalTest {
     private final int port = Ports.row(2);
     /// Folders of stopped nodes of two clusters, which the tests copy.

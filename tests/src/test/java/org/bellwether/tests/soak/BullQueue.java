@@ -30,7 +30,7 @@ final class BullQueue implements SoakApplication {
                   tls: { ca: require('node:fs').readFileSync('%s') } };
                 """.formatted(balancer.port(), TestCluster.ADMIN_PASSWORD, cluster.caFile));
         this.queue = run.own(new QueueApplication("BullMQ", QueueLibrary.BULLMQ,
-                QueueLibrary.BULLMQ.program(cluster.dir), settings));
+                QueueLibrary.BULLMQ.program(), settings));
     }
 
     @Override

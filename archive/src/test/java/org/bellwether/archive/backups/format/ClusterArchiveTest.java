@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterArchiveTest {
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final LogPart PART = new LogPart(7, 9, 1000, 0);
-    private static final long SEED = Long.getLong("seed", 1);
+    private static final long SEED = Long.getLong("bellwether.seed", 1);
 
     private final Random random = new Random(SEED);
     private final List<byte[]> payloads = List.of(new byte[0], new byte[150_000], new byte[10]);

@@ -7,13 +7,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.collections.DocumentedCommand.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class BitmapDifferentialTest extends CollectionDifferential {
     private static final List<String> TYPES = List.of("i1", "u1", "i5", "u8", "i8", "u31", "i63",
             "u63", "i64");

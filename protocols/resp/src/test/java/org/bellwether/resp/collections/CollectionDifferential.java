@@ -38,8 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 abstract class CollectionDifferential {
-    /// The condition for `@EnabledIf`, which each subclass needs.
-    static final String HAS_REDIS = "org.bellwether.resp.RealRedis#isInstalled";
 
     private static final int SEQUENCES = Integer.getInteger("bellwether.differential.sequences", 0);
     private static final long SEED = Long.getLong("bellwether.differential.seed", 1);

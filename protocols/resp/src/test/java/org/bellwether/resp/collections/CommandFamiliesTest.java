@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.RealRedis;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Makes sure that no command on collections is missing in the comparisons with Redis.
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class CommandFamiliesTest {
     private static final Set<String> GROUPS = Set.of("hash", "list", "set", "sorted-set", "stream",
             "geo", "bitmap", "hyperloglog");

@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import org.bellwether.redis.rdb.RdbWriter;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.RespClient;
 import org.bellwether.resp.collections.DocumentedCommand.Parameter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /// Moves values between Redis and a node with `DUMP` and `RESTORE`.
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class DumpDifferentialTest extends CollectionDifferential {
     private static final String BAD_FORMAT = "-ERR Bad data format";
     private static final String NUMBERS = "0 127 128 -1 4095 -4096 4096 -32768 32768 -8388608"

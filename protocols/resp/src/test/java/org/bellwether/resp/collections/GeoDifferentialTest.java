@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.collections.DocumentedCommand.Parameter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class GeoDifferentialTest extends CollectionDifferential {
     private static final List<String> MEMBERS = List.of("a", "b", "c", "d", "e");
 

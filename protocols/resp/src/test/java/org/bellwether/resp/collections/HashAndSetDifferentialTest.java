@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.RespClient;
 import org.bellwether.resp.collections.DocumentedCommand.Parameter;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class HashAndSetDifferentialTest extends CollectionDifferential {
     private static final List<String> NUMBERS = List.of("0", "1", "2", "3", "-7", "100", "70000",
             "9223372036854775807", "-9223372036854775808");

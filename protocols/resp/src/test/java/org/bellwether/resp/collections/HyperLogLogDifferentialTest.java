@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.bellwether.resp.NeedsRedis;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /// `PFCOUNT` of one key changes the value in Redis. Tests that compare bytes therefore count a key together with a missing one.
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class HyperLogLogDifferentialTest extends CollectionDifferential {
     private static final String DAMAGED = "-INVALIDOBJ Corrupted HLL object detected";
     private static final String STALE_COUNT = "\0\0\0\0\0\0\0\u0080";

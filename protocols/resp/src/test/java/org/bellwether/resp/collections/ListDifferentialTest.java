@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.collections.DocumentedCommand.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /// Compares the commands on lists, and `SORT`, with those of Redis.
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class ListDifferentialTest extends CollectionDifferential {
     private static final List<String> ELEMENTS = List.of("1", "1", "2", "10", "-7", "1.0", "", "a");
     private static final List<String> PATTERNS = List.of("#", "w*", "w*", "h*->f", "h*->", "h*",

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.collections.DocumentedCommand.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class SortedSetDifferentialTest extends CollectionDifferential {
     private static final List<String> MEMBERS = List.of("a", "b", "c", "d", "e", "1", "2", "");
     private static final List<String> SCORES = List.of("0", "-0", "1", "2", "3", "-1", "1.5", "0.1",

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.resp.collections.DocumentedCommand.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class StreamDifferentialTest extends CollectionDifferential {
     /// Later than the clock, so that `*` gives the same IDs in both servers.
     private static final String FUTURE = "9000000000000";

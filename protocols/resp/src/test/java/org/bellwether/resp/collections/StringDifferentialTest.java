@@ -2,10 +2,10 @@ package org.bellwether.resp.collections;
 
 import java.io.IOException;
 import java.util.List;
+import org.bellwether.resp.NeedsRedis;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(CollectionDifferential.HAS_REDIS)
+@NeedsRedis
 class StringDifferentialTest extends CollectionDifferential {
     @Override
     boolean includes(DocumentedCommand command) {

@@ -59,7 +59,7 @@ class RequestPiecesTest {
 
     @Test
     void randomSplitsOfALongStream() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
         var input = String.join("", INPUTS.subList(0, 5)).repeat(3);
         var whole = Conversation.of(input);

@@ -33,11 +33,13 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.MarkerChecksum;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node with wrong tables detects the difference, reports it, and is repaired while the others
 /// serve.
+@Tag("integration")
 class DivergenceTest {
     private static final MaintenanceConfig OFTEN = MaintenanceConfig.DEFAULT
             .withMarkerEvery(Duration.ofMillis(100));

@@ -28,12 +28,14 @@ import org.bellwether.api.Txn;
 import org.bellwether.node.LocalCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster of three nodes with a limit for its stored bytes.
+@Tag("integration")
 class EvictionTest {
     private static final int LIMIT_BYTES = 200_000;
     private static final Bytes VALUE = Bytes.wrap(new byte[950]);

@@ -18,7 +18,6 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
@@ -64,7 +63,7 @@ public class MachineUpgradeTest {
     @Test
     void operatorRaisesTheVersionOnceEveryNodeSupportsIt() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT, maintenance)) {
+        try (var cluster = new LocalCluster(folder, 3, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             awaitVersion(cluster, RulesVersion.NEWEST);
             cluster.machineVersion = RulesVersion.NEWEST + 1;
@@ -113,7 +112,7 @@ public class MachineUpgradeTest {
     @Test
     void entryThatRaisedTheVersionDoesNotAnnounceTheNextOne() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance)) {
+        try (var cluster = new LocalCluster(folder, 1, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             awaitVersion(cluster, RulesVersion.NEWEST);
             var node = cluster.leader();
@@ -130,7 +129,7 @@ public class MachineUpgradeTest {
     @Test
     void upgradeThatWasTakenBackGetsANewDay() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance)) {
+        try (var cluster = new LocalCluster(folder, 1, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             restart(cluster, cluster.leader());
@@ -174,7 +173,7 @@ public class MachineUpgradeTest {
     @Test
     void versionIsRaisedAfterAWhileWithoutAnOperator() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withUpgradeAfter(Duration.ofMillis(300));
-        try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT, maintenance)) {
+        try (var cluster = new LocalCluster(folder, 3, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             for (var node : List.copyOf(cluster.nodes()))

@@ -127,7 +127,7 @@ class GlobTest {
     /// Uses short patterns of few letters, so that many special cases occur.
     @Test
     void agreesWithTheSimpleRecursion() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
         for (int i = 0; i < 200_000; i++) {
             var pattern = random(random, "ab*?[]^-\\", 8);
@@ -153,7 +153,7 @@ class GlobTest {
     /// Uses realistic patterns with literal ends, and texts that nearly match.
     @Test
     void agreesWithTheSimpleRecursion_onLongerPatterns() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
         int matching = 0;
         for (int i = 0; i < 20_000; i++) {
@@ -186,7 +186,7 @@ class GlobTest {
 
     @Test
     void ignoringCaseEqualsMatchingLowerCase() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
         for (int i = 0; i < 50_000; i++) {
             var pattern = random(random, "aAbB*?[]^\\", 8);

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.bellwether.api.Revision;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kills a writer at random moments.
+@Tag("integration")
 class KillTest {
     private static final int LIVES = 5;
 

@@ -28,9 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// that must contain all classes and files that are looked up by name.
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
-class PackageIT {
+class PackageTest {
     private static final Pattern BLOCK = Pattern
-            .compile("(?s)<!-- untested: PackageIT types it on ([a-z ]+) -->\\s+```sh\\n(.*?)```");
+            .compile(
+                    "(?s)<!-- untested: PackageTest types it on ([a-z ]+) -->\\s+```sh\\n(.*?)```");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^):#]+)(?:#[^)]*)?\\)");
     private static final Pattern PASSWORD = Pattern.compile("password ([a-z2-7]{26})");
     private static final String MANUAL = "/usr/share/doc/bellwether";

@@ -32,7 +32,7 @@ import redis.clients.jedis.Jedis;
 /// An operator's worst day, with the packaged program and a user for the service: the majority is lost, root recovers the
 /// survivor, two new nodes join, and the old ones return.
 @Tag("long")
-class EmergencyIT {
+class EmergencyTest {
     private static final int SERVICE = 65_534;
     private static final String PASSWORD = "password-of-admin";
     private static final int USERS = 200;

@@ -38,7 +38,7 @@ import org.w3c.dom.NodeList;
 /// the recorded ones.
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class SupplyChainIT {
+class SupplyChainTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path REPOSITORY = Path.of(System.getProperty("maven.repo.local", ""));
     private static final Path JAR = Path.of("cli/target/bell.jar");
@@ -198,7 +198,7 @@ class SupplyChainIT {
         copySources(folder);
         var builder = new ProcessBuilder("sh", "-c", "umask " + umask + " && exec \"$@\"", "sh",
                 "mvn", "-q", "-B", "-Dmaven.repo.local=" + REPOSITORY, "-Dmaven.test.skip=true",
-                "-Dspotless.check.skip=true", "-Djavac.checks=-proc:none", "-pl", "cli", "-am",
+                "-pl", "cli", "-am",
                 "package").directory(folder.toFile());
         builder.environment().put("TZ", timeZone);
         var output = folder.resolveSibling("build.log");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class OperationsIT {
+class OperationsTest {
     private static final String VALUES = HelmRelease.VALUES + " -f " + LocalKubernetes.FILES
             + "backups.yaml";
 

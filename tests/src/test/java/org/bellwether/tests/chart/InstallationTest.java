@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The ways to get a cluster, each in a namespace of its own.
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
-class InstallationIT {
+class InstallationTest {
     private static LocalKubernetes kubernetes;
 
     @BeforeAll

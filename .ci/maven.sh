@@ -1,0 +1,122 @@
+# shellcheck shell=bash disable=SC2034
+# Runs Maven until the `deadline`, a value of SECONDS, and judges its test reports. A function that
+# fails puts the cause into `reason`.
+
+is_built=false
+deadline=""
+maven_group=""
+seed_note=""
+
+# Ends Maven and all processes that its tests have left, also suspended ones.
+end_maven() {
+    local _
+    [ -n "$maven_group" ] || return 0
+    kill -TERM -- "-$maven_group" 2>/dev/null || true
+    # Some of them have mounts and containers to remove.
+    for _ in {1..60}; do
+        kill -CONT -- "-$maven_group" 2>/dev/null || break
+        sleep 0.5
+    done
+    kill -KILL -- "-$maven_group" 2>/dev/null || true
+    maven_group=""
+}
+
+maven() {
+    local limit=0 code=0 jdk
+    [ -z "$deadline" ] || limit=$((deadline > SECONDS ? deadline - SECONDS : 1))
+    jdk="$(find_jdk)"
+    # `timeout` creates a process group. It runs in the background, so that Ctrl-C ends the wait.
+    (
+        [ -z "$jdk" ] || run_maven_on "$jdk"
+        exec timeout --kill-after=30 "$limit" mvn -B "$@"
+    ) &
+    maven_group=$!
+    wait "$maven_group" || code=$?
+    end_maven
+    [ "$code" != 0 ] || return 0
+    reason="Maven failed"
+    if [ "$code" = 124 ]; then reason="it exceeded its deadline"; fi
+    return 1
+}
+
+build_once() {
+    $is_built && return
+    deadline=""
+    maven -q -DskipTests package || exit 1
+    is_built=true
+}
+
+# Prints the classes of the reports that have one of these XML elements.
+classes_with() { # PATTERN REPORT...
+    grep -lE "^ *<($1)[ />]" /dev/null "${@:2}" | sed 's/\.xml$//; s/.*\.//' | xargs
+}
+
+failed_classes() {
+    classes_with 'failure|error|flakyFailure|flakyError' ./{*,*/*}/target/surefire-reports/TEST-*.xml || true
+}
+
+delete_reports() {
+    rm -rf ./{*,*/*}/target/surefire-reports
+}
+
+print_slowest() { # REPORT...
+    echo "The slowest classes:"
+    sed -nE 's/^<testsuite .* name="([^"]*)" time="([0-9]*).*/\2 \1/p' /dev/null "$@" |
+        sort -rn | awk 'NR <= 20 { printf "%6d s  %s\n", $1, $2 }'
+}
+
+# Succeeds only if Maven does, tests have run, and none of them has failed or was skipped.
+run_tests() { # MAVEN ARGUMENTS
+    local reports failed skipped
+    delete_reports
+    maven "$@" || true
+    reports=(./{*,*/*}/target/surefire-reports/TEST-*.xml)
+    print_slowest "${reports[@]}"
+    failed="$(failed_classes)"
+    skipped="$(classes_with skipped "${reports[@]}")"
+    if [ -n "$failed" ]; then
+        reason="failures in $failed"
+    elif [ -n "$reason" ]; then
+        return 1
+    elif [ -n "$skipped" ]; then
+        grep -h -B1 '<skipped' "${reports[@]}" >&2
+        reason="skipped tests in $skipped"
+    elif [ -z "$(classes_with testcase "${reports[@]}")" ]; then
+        reason="no test ran"
+    fi
+    [ -z "$reason" ]
+}
+
+# Compiles nothing. The goals of the jar plugin tell Maven where the built modules are.
+run_built_tests() { # MAVEN OPTIONS
+    run_tests -pl '!.' toolchains:select-jdk-toolchain '-Dtoolchain.jdk.version=[25,26)' \
+        jar:jar jar:test-jar@fixtures surefire:test "$@"
+}
+
+test_usual() { # [MAVEN OPTIONS]
+    # The checks run in the compiler, which would leave out the classes of an earlier build.
+    rm -rf ./{*,*/*}/target/{classes,test-classes,maven-status}
+    is_built=false
+    run_tests verify -Pchecks "$@" || return
+    is_built=true
+    run_built_tests -Pintegration -Dgroups=integration "$@"
+}
+
+# One module at a time, because nodes with the timeouts of production need the CPU for themselves.
+test_long() { # PART short|full [MAVEN OPTIONS]
+    local part="$1" size="$2" seed="" options
+    shift 2
+    seed_note=""
+    if [[ "$(words_of "$part" "$size")" = *=SEED* ]]; then
+        # A seed that has failed stays until it passes.
+        seed="${RANDOM_SEED:-$(failed_seed "$part")}"
+        seed="${seed:-$((RANDOM << 15 | RANDOM))}"
+        seed_note=", with RANDOM_SEED=$seed"
+        echo "To repeat this run: RANDOM_SEED=$seed .ci/run $part"
+    fi
+    mapfile -t options < <(options_of "$part" "$size" "$seed")
+    run_built_tests -T1 -Plong -Dgroups=long "-Dtest=$(patterns_of "$part" "$size")" \
+        -Dsurefire.failIfNoSpecifiedTests=false "${options[@]}" "$@" && return
+    reason+="$seed_note"
+    return 1
+}
