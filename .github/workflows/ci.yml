@@ -10,13 +10,17 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    # .ci/run starts no part that could end after minute 65.
+    timeout-minutes: 80
     # The tests compare replies with Debian 12's Redis, and create namespaces.
     container:
       image: buildpack-deps:bookworm
       options: --init --privileged
     steps:
       - uses: actions/checkout@v5
+        with:
+          # The upgrade tests build earlier releases.
+          fetch-depth: 0
       - uses: ./.github/actions/setup
       - run: .ci/run
 

@@ -3,6 +3,7 @@ on:
   schedule:
     - cron: '17 2 * * 6'
   workflow_dispatch:
+  workflow_call:
 permissions:
   contents: read
 
@@ -14,8 +15,9 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - id: list
-        # The kubelet of the parts chart and pods needs cgroups v1, which these runners lack.
-        run: echo "parts=$(awk '$2 == "tests" && $1 != "chart" && $1 != "pods" { print $1 }' .ci/parts | jq -Rnc '[inputs] | unique')" >>"$GITHUB_OUTPUT"
+        run: |
+          . .ci/parts.sh
+          echo "parts=$(all_parts | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
   part:
     needs: list
@@ -24,17 +26,26 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    # The longest deadline in .ci/parts, the installation and the build.
+    timeout-minutes: 150
     # The tests need root on Debian 12, and create namespaces and cgroups.
     container:
       image: buildpack-deps:bookworm
-      options: --init --privileged --cgroupns=host --shm-size=2g
+      options: --init --privileged --cgroupns=host
     steps:
       - uses: actions/checkout@v5
         with:
           # The upgrade tests build earlier releases.
           fetch-depth: 0
       - uses: ./.github/actions/setup
-      - run: .ci/run "$PART"
+      # Exit code 3 means "not run". The kubelet of chart and pods needs cgroups v1, which these runners lack.
+      - run: .ci/run "$PART" || [[ $? = 3 && "$PART" =~ ^(chart|pods)$ ]]
+        shell: bash
         env:
           PART: ${{ matrix.part }}
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: results-${{ matrix.part }}-${{ github.run_attempt }}
+          path: .ci/results.tsv
+          include-hidden-files: true
