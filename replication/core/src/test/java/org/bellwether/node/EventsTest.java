@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
@@ -29,7 +31,9 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.membership.CaughtUpTimes;
 import org.bellwether.raft.Membership;
+import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
+import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.NodeStatus;
 import org.bellwether.transport.PeerMessage.StatusBroadcast;
 import org.junit.jupiter.api.Tag;
@@ -202,6 +206,39 @@ class EventsTest {
         assertEquals(600, times.lastCaughtUpNanos(id(1)));
         times.update(new StatusBroadcast(1, 50, List.of(), null, 0), 700);
         assertNull(times.lastCaughtUpNanos(id(1)), "not a member");
+    }
+
+    /// A new leader learns a node's applied index from its first answer to a heartbeat.
+    @Test
+    void onlyANodeThatIsKnownToBeFarBehindIsReportedAsCatchingUp() throws Exception {
+        try (var cluster = new LocalCluster(folder, 3)) {
+            cluster.awaitReady();
+            var former = cluster.leader();
+            var next = cluster.replica();
+            for (int i = 0; i <= Limits.FAR_BEHIND_ENTRIES; i++)
+                apply(former, new Command.Put(Bytes.utf8("k"), Bytes.utf8("v" + i)));
+            var dropped = new AtomicInteger();
+            former.transport.sendFilter = message -> {
+                if (!(message instanceof PeerMessage.Consensus(Message.HeartbeatReply _)))
+                    return Optional.of(message);
+                dropped.incrementAndGet();
+                return Optional.empty();
+            };
+            former.loop.execute(
+                    () -> former.node.transfer(next.self.id(), LocalCluster.TIMEOUT, _ -> {}));
+            LocalCluster.await("heartbeats of the new leader", () -> dropped.get() >= 5);
+            assertEquals(List.of(), catchUpEvents(next, former));
+
+            cluster.beforeStart = node -> node.transport.dropsReceived = message -> message instanceof PeerMessage.Consensus(Message.Append _);
+            var empty = cluster.join(next, "n4");
+            LocalCluster.await("the report of an empty node",
+                    () -> !catchUpEvents(next, empty).isEmpty());
+        }
+    }
+
+    private static List<ClusterEvent> catchUpEvents(RunningNode leader, RunningNode node) {
+        return leader.events(Kind.CATCHING_UP).stream()
+                .filter(event -> node.self.id().equals(event.node())).toList();
     }
 
     @Test

@@ -72,7 +72,9 @@ final class CatchUpMonitor {
         long entries = core.commitIndex() - report.appliedIndex();
         var its = progress.get(member.id());
         if (its == null) {
-            boolean far = snapshot != null || report.connected() && entries > FAR_BEHIND_ENTRIES;
+            // The applied index is 0 until the node has answered a heartbeat of this leader.
+            boolean isKnown = report.connected() && report.echoedRound() > 0;
+            boolean far = snapshot != null || isKnown && entries > FAR_BEHIND_ENTRIES;
             if (!far) return;
             its = new Progress(new CatchUpProgress(report.bytesSent(), nowNanos),
                     nowNanos - LOG_INTERVAL_NANOS + LOG_FIRST_NANOS);
