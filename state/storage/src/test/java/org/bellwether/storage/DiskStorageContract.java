@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// What a storage with files promises in addition to [StorageContract].
+/// The contract of a storage with files, in addition to [StorageContract].
 public abstract class DiskStorageContract extends StorageContract {
     /// Returns the directory with the storage's files.
     protected abstract Path files();

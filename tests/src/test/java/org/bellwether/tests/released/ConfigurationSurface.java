@@ -20,7 +20,7 @@ import org.bellwether.server.declared.Declaration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// What operators write into files and environment variables, and what applies if they omit it. The
+/// The settings in files and environment variables, with their defaults. The
 /// parsers keep their names private, so this class reads them by reflection.
 final class ConfigurationSurface {
     /// Matches a default of one word. A longer one is a description, whose wording may change.
