@@ -39,8 +39,10 @@ public final class RulesVersion {
     /// redelivery. The membership has zones, duties and replacements of lost voters. Release 0.3.0
     /// has this version.
     public static final int V6 = 6;
+    /// All changes of a transaction or a script share one revision.
+    public static final int V7 = 7;
     /// The newest version that this program applies.
-    public static final int NEWEST = V6;
+    public static final int NEWEST = V7;
 
     private RulesVersion() {}
 
