@@ -30,7 +30,9 @@ public enum Capability {
     /// A node can join as a standby.
     STANDBYS,
     /// Each prefix has a history of its own.
-    SEPARATE_HISTORIES;
+    SEPARATE_HISTORIES,
+    /// A watch notices a key that was created and deleted again.
+    STRICT_WATCHES;
 
     public boolean isIn(KeyValueStore cluster) {
         return switch (this) {
@@ -40,6 +42,7 @@ public enum Capability {
                 cluster.executesOnLeader();
             case APPLIED_REPORTS, STANDBYS, SEPARATE_HISTORIES ->
                 cluster.cluster().rules().version() >= RulesVersion.V6;
+            case STRICT_WATCHES -> cluster.cluster().rules().version() >= RulesVersion.V7;
         };
     }
 

@@ -1,15 +1,11 @@
 package org.bellwether.resp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +45,7 @@ class DifferentialTest {
                 var a = new RespPair("A", redis.connect(), node.connect());
                 var b = new RespPair("B", redis.connect(), node.connect());
                 var listener = new RespPair("L", redis.connect(), node.connect())) {
+            node.store(store -> store.hasStrictWatches = true);
             expectNoDifference(SEQUENCES,
                     seed -> new Talk(seed, protocol, node, List.of(a, b), listener).hold());
         }
@@ -62,38 +59,6 @@ class DifferentialTest {
                 var node = new RealNode(dir.resolve("node"));
                 var client = new RespPair("A", redis.connect(), node.connect())) {
             expectNoDifference(PIPELINES, seed -> new Pipeline(seed, protocol).hold(client));
-        }
-    }
-
-    /// Random conversations seldom have this difference, and must overlook no other one for it.
-    @Test
-    void watchMissesOnlySwapsThatUndoEachOther() throws Exception {
-        try (var redis = new RealRedis(dir);
-                var node = new FakeNode();
-                var a = new RespPair("A", redis.connect(), node.connect());
-                var b = new RespPair("B", redis.connect(), node.connect())) {
-            var exec = List.of("exec");
-            var ranOnlyHere = new RespPair.Replies("null array", List.of());
-            var both = List.of(a, b);
-            say(a, both, "select 1", "set k v", "watch k", "select 0", "multi");
-            say(b, both, "swapdb 1 1", "swapdb 0 2", "swapdb 0 2");
-            assertFalse(a.missedSwapBack(exec, ranOnlyHere));
-            say(b, both, "multi", "swapdb 1 2", "exec");
-            assertFalse(a.missedSwapBack(exec, ranOnlyHere));
-            say(b, both, "swapdb 2 1");
-            assertEquals(ranOnlyHere, a.say(exec));
-            assertTrue(a.missedSwapBack(exec, ranOnlyHere));
-            assertFalse(a.missedKeyThatCameAndWent(exec, ranOnlyHere));
-        }
-    }
-
-    private static void say(RespPair client, List<RespPair> all, String... lines)
-            throws IOException {
-        for (var line : lines) {
-            var command = List.of(line.split(" "));
-            var replies = client.say(command);
-            assertEquals(replies.theirs(), replies.ours(), line);
-            client.heard(command, replies.ours(), all);
         }
     }
 

@@ -106,6 +106,8 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     boolean refusesScripts;
     /// What [#executesOnLeader] returns. It does not change how this store performs writes.
     boolean claimsVersion5;
+    /// Whether it reports the newest rules, and executes transactions as a leader does.
+    boolean hasStrictWatches;
     ProgramRunner programs = (code, _) -> code;
     /// Called with each new version of the security settings.
     Consumer<SecurityRecord> onSecurity = _ -> {
@@ -269,7 +271,8 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
         if (command instanceof Command.Change)
             return new Outcome.Applied(Result.Done.DONE, tables.revision());
         if (command instanceof SettingsEdit || command instanceof ScriptEdit
-                || command instanceof NoteEdit || command instanceof KeepHistory) {
+                || command instanceof NoteEdit || command instanceof KeepHistory
+                || hasStrictWatches && command instanceof Command.Transaction) {
             return DirectHost.execute(machine, tables, stamp(), command, _ -> {
             });
         }
@@ -371,9 +374,10 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
                     Set.of()));
         }
         var leader = leader();
+        int version = hasStrictWatches ? RulesVersion.NEWEST : 0;
         return new ClusterView(new ClusterId(new UUID(7, 9)), 3,
                 leader == null ? null : leader.id(), 5, false,
-                members, toldAgo, List.of());
+                members, toldAgo, List.of(), new ClusterView.Rules(version, version, null));
     }
 
     @Override

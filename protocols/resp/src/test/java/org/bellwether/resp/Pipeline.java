@@ -79,8 +79,6 @@ final class Pipeline {
             return;
         boolean alone = command.size() == 1;
         switch (command.getFirst().toLowerCase(Locale.ROOT)) {
-            // Watching a missing key that is created and deleted is a known difference.
-            case "watch" -> words.everyKey().forEach(key -> say(List.of("set", key, "1", "nx")));
             case "multi" -> transacting |= alone && !isRestricted();
             case "exec", "discard" -> transacting &= !alone;
             default -> {
@@ -159,7 +157,7 @@ final class Pipeline {
             var their = i < theirs.replies.size() ? theirs.replies.get(i) : "nothing";
             var our = i < ours.replies.size() ? ours.replies.get(i) : "nothing";
             if (!Likeness.alike(command, client.queued(), their, our)) {
-                return client.missedSwapBack(command, new RespPair.Replies(their, our))
+                return client.hasAbortedInDoubt(command, new RespPair.Replies(their, our))
                         ? null
                         : told(command, their, our);
             }

@@ -265,10 +265,6 @@ final class RedisWords {
         };
     }
 
-    List<String> everyKey() {
-        return KEYS;
-    }
-
     String key() {
         return one(KEYS);
     }

@@ -2,8 +2,12 @@ package org.bellwether.resp;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// A client that sends the same commands to a real Redis and to a node, and tracks the state of both sessions.
 final class RespPair implements AutoCloseable {
@@ -11,7 +15,8 @@ final class RespPair implements AutoCloseable {
     final RespClient theirs;
     final RespClient ours;
     private final List<List<String>> queued = new ArrayList<>();
-    private final WatchedKeys watched = new WatchedKeys();
+    private final Set<Integer> watchedDatabases = new HashSet<>();
+    private boolean isWatchedDatabaseReplaced;
     private int database;
     private boolean transacting;
 
@@ -56,14 +61,20 @@ final class RespPair implements AutoCloseable {
             }
             case "swapdb" -> {
                 if (!ok) return;
-                clients.forEach(client -> client.watched.swapped(Integer.parseInt(command.get(1)),
-                        Integer.parseInt(command.get(2))));
+                var both = Stream.of(command.get(1), command.get(2)).map(Integer::valueOf).toList();
+                clients.forEach(client -> client.onReplaced(both::contains));
+            }
+            case "flushdb" -> {
+                if (ok) clients.forEach(client -> client.onReplaced(each -> each == database));
+            }
+            case "flushall" -> {
+                if (ok) clients.forEach(client -> client.onReplaced(_ -> true));
             }
             case "watch" -> {
-                if (ok) watched.add(database, command.subList(1, command.size()));
+                if (ok) watchedDatabases.add(database);
             }
             case "unwatch" -> {
-                if (ok) watched.clear();
+                if (ok) unwatch();
             }
             case "exec", "discard" -> {
                 if (reply instanceof List<?> replies) {
@@ -85,23 +96,24 @@ final class RespPair implements AutoCloseable {
     private void end() {
         transacting = false;
         queued.clear();
-        watched.clear();
+        unwatch();
     }
 
-    /// Whether only the node has run a transaction, after the database of a watched key was swapped
-    /// away and back. Afterwards the two servers differ, so the conversation must end.
-    boolean missedSwapBack(List<String> command, Replies replies) {
-        return onlyNodeRan(command, replies) && watched.isAnySwappedBack();
+    private void unwatch() {
+        watchedDatabases.clear();
+        isWatchedDatabaseReplaced = false;
     }
 
-    /// Like [#missedSwapBack], for a watched key that may have been created and deleted again.
-    boolean missedKeyThatCameAndWent(List<String> command, Replies replies) throws IOException {
-        return onlyNodeRan(command, replies) && watched.isAnyAbsent(theirs);
+    private void onReplaced(Predicate<Integer> databases) {
+        isWatchedDatabaseReplaced |= watchedDatabases.stream().anyMatch(databases);
     }
 
-    private static boolean onlyNodeRan(List<String> command, Replies replies) {
-        return command.getFirst().equalsIgnoreCase("exec") && replies.ours instanceof List
-                && ("null array".equals(replies.theirs) || "null".equals(replies.theirs));
+    /// Whether only the node has aborted a transaction, after the database of a watched key was
+    /// flushed or swapped. Afterwards the two servers differ, so the conversation must end.
+    boolean hasAbortedInDoubt(List<String> command, Replies replies) {
+        return isWatchedDatabaseReplaced && command.getFirst().equalsIgnoreCase("exec")
+                && replies.theirs instanceof List
+                && ("null array".equals(replies.ours) || "null".equals(replies.ours));
     }
 
     @Override

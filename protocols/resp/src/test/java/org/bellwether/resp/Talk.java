@@ -98,9 +98,7 @@ final class Talk {
             client.heard(command, replies.ours(), speakers);
             return null;
         }
-        boolean isKnown = client.missedSwapBack(command, replies)
-                || client.missedKeyThatCameAndWent(command, replies);
-        return isKnown ? "" : difference(replies);
+        return client.hasAbortedInDoubt(command, replies) ? "" : difference(replies);
     }
 
     private static String difference(RespPair.Replies replies) {

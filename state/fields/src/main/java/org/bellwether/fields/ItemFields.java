@@ -4,8 +4,10 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeyRange;
+import org.bellwether.api.Revision;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
+import org.bellwether.api.Watch;
 import org.bellwether.api.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,21 @@ public final class ItemFields {
 
     public static KeyRange readRange(FieldReader in) {
         return new KeyRange(in.bytes(), in.bool() ? in.bytes() : null);
+    }
+
+    public static FieldWriter write(FieldWriter out, Watch watch) {
+        var since = watch.since();
+        out.bytes(watch.key());
+        if (since != null) out.i64(~since.number());
+        return out.i64(watch.modified().number());
+    }
+
+    public static Watch readWatch(FieldReader in) {
+        var key = in.bytes();
+        long first = in.i64();
+        return first < 0
+                ? new Watch(key, in.revision(), new Revision(~first))
+                : new Watch(key, new Revision(first));
     }
 
     public static FieldWriter write(FieldWriter out, Traits traits) {

@@ -25,7 +25,6 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
-import org.bellwether.api.Watch;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ItemFields;
@@ -139,7 +138,7 @@ public final class CommandCodec {
             case Command.Transaction(var watches, var steps) -> {
                 into.u8(TRANSACTION).i32(watches.size());
                 for (var watch : watches)
-                    into.bytes(watch.key()).i64(watch.modified().number());
+                    ItemFields.write(into, watch);
                 into.i32(steps.size());
                 for (var step : steps) {
                     switch (step) {
@@ -265,7 +264,7 @@ public final class CommandCodec {
                 into.i64(query.nowMillis()).i64(query.seed());
             }
             case Read.Unchanged(var watch) ->
-                into.u8(UNCHANGED).bytes(watch.key()).i64(watch.modified().number());
+                ItemFields.write(into.u8(UNCHANGED), watch);
             case Read.InDatabase(int database, var inner) ->
                 write(inner, into.u8(READ_IN_DATABASE).u8(database));
         }
@@ -333,7 +332,7 @@ public final class CommandCodec {
             case ADOPT -> TxnCodec.readAdopt(from);
             case KEEP_HISTORY -> new KeepHistory(ItemFields.readRange(from), from.bool());
             case TRANSACTION -> new Command.Transaction(
-                    from.list(12, "watched keys", () -> new Watch(from.bytes(), from.revision())),
+                    from.list(12, "watched keys", () -> ItemFields.readWatch(from)),
                     from.list(1, "steps", () -> readStep(from.u8(), from, calls)));
             case PROGRAM -> new Command.Program(from.bytes());
             case EDIT_SCRIPTS -> new ScriptEdit(from.i64(), readScriptEditKind(from), from.bytes());
@@ -414,7 +413,7 @@ public final class CommandCodec {
             case FETCH -> new Read.Fetch(from.bytes(), from.bool());
             case QUERY ->
                 new Read.DefinedQuery(calls.resolve(NamedCall.read(from)), from.i64(), from.i64());
-            case UNCHANGED -> new Read.Unchanged(new Watch(from.bytes(), from.revision()));
+            case UNCHANGED -> new Read.Unchanged(ItemFields.readWatch(from));
             default -> throw new IllegalArgumentException("no read has code " + code);
         };
     }

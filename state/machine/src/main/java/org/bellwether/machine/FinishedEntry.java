@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.RemovedKeys;
 import org.bellwether.machine.keyspace.RowChanges;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
@@ -12,19 +13,19 @@ import org.bellwether.storage.RowStorage;
 /// @param before  the state for which they were computed
 /// @param catalog after the entry
 public record FinishedEntry(CommitMetadata before, RowChanges rows, Catalog catalog,
-        ChangeNotifier notifier, int expiredKeys) {
+        ChangeNotifier notifier, RemovedKeys removed, int expiredKeys) {
     /// Ends an entry; see [ChangedKeyspace#finish].
     public static FinishedEntry of(CommitMetadata before, ChangedKeyspace keyspace, int nextVersion,
             boolean isTick) {
         var rows = keyspace.finish(before.appliedIndex() + 1, nextVersion, isTick);
         return new FinishedEntry(before, rows, keyspace.catalog(), keyspace.notifier(),
-                keyspace.expiredKeys());
+                keyspace.removed(), keyspace.expiredKeys());
     }
 
     /// See [RowStorage#prepare].
     FinishedEntry preparedFor(RowStorage storage) {
         var prepared = new RowChanges(storage.prepare(rows.changes()), rows.metadata(),
                 rows.deletesAll(), rows.growth());
-        return new FinishedEntry(before, prepared, catalog, notifier, expiredKeys);
+        return new FinishedEntry(before, prepared, catalog, notifier, removed, expiredKeys);
     }
 }

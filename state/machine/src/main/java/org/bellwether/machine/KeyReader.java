@@ -13,6 +13,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.Keyspace;
@@ -111,9 +112,12 @@ final class KeyReader {
     /// Returns a refusal if the key has changed.
     Outcome check(int database, Watch watch) {
         var current = keyspace.stored(database, watch.key());
-        return watch.modified().equals(current == null ? Revision.NONE : current.modified())
-                ? applied(Result.Done.DONE)
-                : failed(current);
+        if (!watch.modified().equals(current == null ? Revision.NONE : current.modified()))
+            return failed(current);
+        var since = watch.since();
+        return since != null && keyspace.hasHiddenChange(new Location(database, watch.key()), since)
+                ? failed(current)
+                : applied(Result.Done.DONE);
     }
 
     /// @param current the stored row

@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.HiddenChanges;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.OverlayView;
 import org.bellwether.storage.RowReader;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One map serves for all layers, so a lookup costs the same however many entries are on their way.
 /// When the oldest layer enters the tables, the rows that can be read here stay the same.
-public final class Layers implements RowReader {
+public final class Layers implements RowReader, HiddenChanges {
     private final Machine machine;
     private final Storage tables;
     /// The last change of each row.
@@ -80,6 +82,14 @@ public final class Layers implements RowReader {
 
     public Catalog catalog() {
         return entries.isEmpty() ? machine.catalog() : entries.getLast().catalog();
+    }
+
+    @Override
+    public long lastHiddenChange(Location key, boolean isAbsent) {
+        long last = machine.removals().lastHiddenChange(key, isAbsent);
+        for (var entry : entries)
+            last = Math.max(last, entry.removed().lastHiddenChange(key, isAbsent));
+        return last;
     }
 
     /// The applied index is always 0: entries without a layer, such as memberships, take indexes too.

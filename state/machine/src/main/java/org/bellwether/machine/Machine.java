@@ -25,10 +25,12 @@ import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.HiddenChanges;
 import org.bellwether.machine.keyspace.HistoryPage;
 import org.bellwether.machine.keyspace.HistoryPlanner;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.LeaseRow;
+import org.bellwether.machine.keyspace.RecentRemovals;
 import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.machine.keyspace.WrittenRows;
 import org.bellwether.machine.range.RangeIndex;
@@ -74,6 +76,7 @@ public final class Machine implements ChangeFeed {
     private final List<Consumer<? super Settings>> settingsListeners = new ArrayList<>();
     private final List<WrittenRows> writtenRows = new ArrayList<>();
     private Settings reportedSettings = Settings.DEFAULT;
+    private RecentRemovals removals;
     private long evictedKeys;
     private long expiredKeys;
     private long publishedThrough;
@@ -108,6 +111,7 @@ public final class Machine implements ChangeFeed {
         this.versionMax = versionMax;
         this.limits = limits;
         this.limitsWithEmptyKey = limits.withEmptyKey();
+        this.removals = new RecentRemovals(storage.revision());
         this.applied = new AppliedKeyspace(storage);
         this.reader = new KeyReader(applied, runner(TurnBudget.unlimited()));
     }
@@ -195,6 +199,7 @@ public final class Machine implements ChangeFeed {
         if (keepsRules) applied.committed(entry.catalog());
         expiredKeys += entry.expiredKeys();
         evictedKeys += entry.notifier().evictedKeys();
+        removals.addAll(entry.removed());
         totals.committed(entry.rows());
         rangeIndex.committed(entry.rows(), entry.catalog());
         for (int i = 0; i < writtenRows.size(); i++)
@@ -281,7 +286,7 @@ public final class Machine implements ChangeFeed {
     /// @param host reads these layers
     public Supplier<OpenEntry> open(Layers layers, Stamp stamp, WriteLimits write, WriteHost host) {
         var start = startOn(layers, host.rows());
-        return () -> new OpenEntry(start, stamp, write, host, heldBytesMax);
+        return () -> new OpenEntry(start, stamp, write, host, heldBytesMax).watchingWith(layers);
     }
 
     /// Returns the layer of a [marker][Payload#isMarker].
@@ -357,6 +362,10 @@ public final class Machine implements ChangeFeed {
         return rangeIndex;
     }
 
+    HiddenChanges removals() {
+        return removals;
+    }
+
     public RunningTotals totals() {
         return totals;
     }
@@ -378,6 +387,7 @@ public final class Machine implements ChangeFeed {
     /// Tells the followers that the tables were replaced.
     public void tablesReplaced() {
         rangeIndex.clear();
+        removals = new RecentRemovals(revision());
         totals.tablesReplaced();
         writtenRows.forEach(WrittenRows::forget);
         if (!settingsListeners.isEmpty()) reportSettings(catalog().settings());

@@ -12,6 +12,7 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.HiddenChanges;
 import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.mutation.Journal;
@@ -82,6 +83,13 @@ public final class OpenEntry {
         journal.drawOn(host.budget());
         host.budget().countMemory(() -> heldBytes() + bytes() + programBytes);
         this.execution = new CommandExecutor(keyspace, calls, journal, limits.bytesMax());
+    }
+
+    /// Lets watches notice the changes of earlier entries, which belong to the loop.
+    OpenEntry watchingWith(HiddenChanges earlier) {
+        keyspace.watchWith(
+                (key, isAbsent) -> host.withLoop(() -> earlier.lastHiddenChange(key, isAbsent)));
+        return this;
     }
 
     private ChangedKeyspace newKeyspace(RowReader rows) {

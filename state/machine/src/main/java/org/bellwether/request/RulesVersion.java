@@ -18,6 +18,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
+import org.bellwether.api.Watch;
 
 /// The versions of the rules by which commands change the state. Every program supports all versions
 /// up to its newest one, so that a log has the same effect everywhere. A new version comes into
@@ -39,7 +40,8 @@ public final class RulesVersion {
     /// redelivery. The membership has zones, duties and replacements of lost voters. Release 0.3.0
     /// has this version.
     public static final int V6 = 6;
-    /// All changes of a transaction or a script share one revision.
+    /// All changes of a transaction or a script share one revision, and a watch notices a key that
+    /// came and went.
     public static final int V7 = 7;
     /// The newest version that this program applies.
     public static final int NEWEST = V7;
@@ -57,7 +59,9 @@ public final class RulesVersion {
             case Command.InDatabase(var _, var command) -> Math.max(V4, neededBy(command));
             case Read.InDatabase(var _, var read) -> Math.max(V4, neededBy(read));
             case Command.Batch(var commands) -> neededByAll(commands);
-            case Command.Transaction(var _, var steps) -> neededByAll(steps);
+            case Command.Transaction(var watches, var steps) ->
+                Math.max(neededByWatches(watches), neededByAll(steps));
+            case Read.Unchanged(var watch) -> watch.since() == null ? V4 : V7;
             case Command.Delete _, Command.Edit _, Command.Rename _, Command.Copy _ -> V1;
             case Command.Clear _, Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> V1;
             case Command.Join join -> join.standby() ? V6 : V1;
@@ -66,7 +70,7 @@ public final class RulesVersion {
             case Command.Transfer _, Command.Upgrade _, Read.Scan _ -> V1;
             case Command.SetLeaseReads _ -> V3;
             case Command.SetSecurity _, Command.SetScripts _, Command.Program _ -> V4;
-            case Upload.Piece _, Upload.Finish _, Read.Describe _, Read.Unchanged _ -> V4;
+            case Upload.Piece _, Upload.Finish _, Read.Describe _ -> V4;
             case Read.Program _, Read.ScanDatabase _ -> V4;
             case Txn _, LeaseEdit _, Once _, KeepHistory _, Adopt _, Read.Fetch _ -> V5;
             case RangeRead _, ChangesRead _ -> V5;
@@ -81,6 +85,12 @@ public final class RulesVersion {
         for (int i = 0; i < requests.size(); i++)
             version = Math.max(version, neededBy(requests.get(i)));
         return version;
+    }
+
+    private static int neededByWatches(List<Watch> watches) {
+        for (int i = 0; i < watches.size(); i++)
+            if (watches.get(i).since() != null) return V7;
+        return V1;
     }
 
     private static int neededBy(Expiry expiry) {

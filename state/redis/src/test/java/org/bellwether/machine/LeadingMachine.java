@@ -32,11 +32,13 @@ final class LeadingMachine {
         machine.apply(tables.appliedIndex() + 1, payload);
     }
 
+    OpenEntry open(long millis, Layers layers) {
+        return machine.open(layers, new Stamp(millis, millis), LIMITS, new DirectHost(layers)).get();
+    }
+
     /// Executes and applies one entry, and returns its payload.
     byte[] lead(long millis, Consumer<OpenEntry> writes) {
-        var layers = new Layers(machine, tables);
-        var entry = machine.open(layers, new Stamp(millis, millis), LIMITS, new DirectHost(layers))
-                .get();
+        var entry = open(millis, new Layers(machine, tables));
         writes.accept(entry);
         var executed = entry.finish();
         var payload = MutationPayload.whole(executed.stamp(), executed.mutations());

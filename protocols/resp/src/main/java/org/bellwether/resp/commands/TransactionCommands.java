@@ -13,6 +13,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Watch;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.command.KeyFlag;
@@ -94,7 +95,7 @@ final class TransactionCommands {
         private final RespRequest request;
         private final int database;
         private final List<Bytes> keys;
-        private final Revision[] modified;
+        private final Watch[] watches;
         private Revision seen = Revision.NONE;
         private int missing;
         private @Nullable Outcome failure;
@@ -103,12 +104,12 @@ final class TransactionCommands {
             this.request = request;
             this.database = request.session().database();
             this.keys = keys;
-            this.modified = new Revision[keys.size()];
+            this.watches = new Watch[keys.size()];
             this.missing = keys.size();
         }
 
         void start() {
-            for (int i = 0; i < modified.length; i++) {
+            for (int i = 0; i < watches.length; i++) {
                 int index = i;
                 request.read(CommandPlan.inDatabase(database, new Read.Describe(keys.get(i))),
                         outcome -> accept(index, outcome));
@@ -118,7 +119,9 @@ final class TransactionCommands {
         private void accept(int index, Outcome outcome) {
             if (outcome instanceof Outcome.Applied(var result, var at)) {
                 var value = ReplyFormats.value(result);
-                modified[index] = value == null ? Revision.NONE : value.modified();
+                watches[index] = new Watch(keys.get(index),
+                        value == null ? Revision.NONE : value.modified(),
+                        request.session().server().hasStrictWatches() ? at : null);
                 seen = at;
             } else if (failure == null) {
                 failure = outcome;
@@ -132,8 +135,8 @@ final class TransactionCommands {
 
         private void watch(ReplyWriter out) {
             var multi = request.session().multi();
-            for (int i = 0; i < modified.length; i++)
-                multi.watch(database, keys.get(i), modified[i]);
+            for (var watch : watches)
+                multi.watch(database, watch);
             multi.endWatch();
             out.ok();
         }

@@ -8,7 +8,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
-import org.bellwether.api.Revision;
 import org.bellwether.api.Watch;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.LongValueQuota.Reservation;
@@ -17,8 +16,8 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
-/// The commands that a connection has queued since `MULTI`, and the keys that it watches. Watching needs no state in the
-/// store: the revision of each key is remembered here, and compared when the transaction is applied.
+/// The commands that a connection has queued since `MULTI`, and the keys that it watches. The store does not know
+/// of a watch: its revisions are kept here, and the leader checks them before it executes the transaction.
 public final class QueuedTransaction {
     /// A transaction leaves this fraction of the memory for clients to the others.
     private static final int SPARED_SHARE = 8;
@@ -26,7 +25,7 @@ public final class QueuedTransaction {
     private final RespPortState server;
     /// The usual limits, which watched keys have under all rules.
     private final Limits limits;
-    private final Map<DatabaseKey, Revision> watched = new LinkedHashMap<>();
+    private final Map<DatabaseKey, WatchedKey> watched = new LinkedHashMap<>();
     private List<RespRequest> queued = new ArrayList<>();
     private int bytes;
     /// Number and size of the queued arguments, without the names of the commands.
@@ -230,10 +229,11 @@ public final class QueuedTransaction {
         unfinishedWatches--;
     }
 
-    /// @param modified the revision of the key's last write; if the key is watched already, the first revision counts
-    public void watch(int database, Bytes key, Revision modified) {
-        if (watched.putIfAbsent(new DatabaseKey(database, key), modified) == null)
-            watchedBytes += key.length();
+    /// If the key is watched already, the first watch counts.
+    public void watch(int database, Watch watch) {
+        var key = new DatabaseKey(database, watch.key());
+        if (watched.putIfAbsent(key, new WatchedKey(database, watch)) == null)
+            watchedBytes += watch.key().length();
     }
 
     /// @throws CommandError if the store could not compare as many keys in one transaction
@@ -262,9 +262,6 @@ public final class QueuedTransaction {
     }
 
     public List<WatchedKey> watches() {
-        var watches = new ArrayList<WatchedKey>(watched.size());
-        watched.forEach((key, modified) -> watches
-                .add(new WatchedKey(key.database, new Watch(key.key, modified))));
-        return watches;
+        return List.copyOf(watched.values());
     }
 }

@@ -74,6 +74,7 @@ public final class RespPortState {
     private Predicate<Channel> hasDeclinedTls = _ -> false;
     private List<RespConnection> active = new ArrayList<>();
     private @Nullable NodeId lastLeader;
+    private boolean hasStrictWatches;
     private long lastLeaderNanos;
     private long turnNanos = System.nanoTime();
     /// Set by the thread that binds the port.
@@ -292,6 +293,12 @@ public final class RespPortState {
 
     public KeyValueStore store() {
         return store;
+    }
+
+    /// Asks the cluster only until it has the capability, because that takes a view of all members.
+    public boolean hasStrictWatches() {
+        if (!hasStrictWatches) hasStrictWatches = Capability.STRICT_WATCHES.isIn(store);
+        return hasStrictWatches;
     }
 
     public RespNode node() {

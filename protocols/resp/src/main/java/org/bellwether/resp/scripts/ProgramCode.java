@@ -2,9 +2,9 @@ package org.bellwether.resp.scripts;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Watch;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.ItemFields;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.connection.WatchedKey;
@@ -51,7 +51,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
         var out = new FieldWriter(size).u8(FORMAT).u8(options.bits()).text(user)
                 .i32(watches.size());
         for (var each : watches)
-            out.u8(each.database()).bytes(each.watch().key()).i64(each.watch().modified().number());
+            ItemFields.write(out.u8(each.database()), each.watch());
         out.i32(calls.size());
         for (var call : calls) {
             out.u8(call.database).i32(call.arguments.count());
@@ -73,7 +73,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
         }
         var program = new ProgramCode(Options.of(in.u8()), in.text(),
                 in.list(13, "watched keys",
-                        () -> new WatchedKey(in.u8(), new Watch(in.bytes(), in.revision()))),
+                        () -> new WatchedKey(in.u8(), ItemFields.readWatch(in))),
                 in.list(14, "commands", () -> readCall(in)));
         in.end("the program");
         return program;

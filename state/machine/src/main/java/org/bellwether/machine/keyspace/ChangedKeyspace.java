@@ -2,6 +2,7 @@ package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.HistoryPosition;
@@ -40,6 +41,8 @@ public final class ChangedKeyspace implements Keyspace {
     private final Stamp before;
     private final ChangeNotifier notifier;
     private final HistoryWriter history = new HistoryWriter();
+    private final RemovedKeys removed = new RemovedKeys();
+    private HiddenChanges earlier = HiddenChanges.NONE;
     private boolean hasOpenRevision;
     private Revision revision;
     private int expiredKeys;
@@ -241,6 +244,24 @@ public final class ChangedKeyspace implements Keyspace {
         return hasOpenRevision;
     }
 
+    /// Lets watches notice the hidden changes of the entries before this one.
+    public void watchWith(HiddenChanges ofEarlierEntries) {
+        earlier = ofEarlierEntries;
+    }
+
+    @Override
+    public boolean hasHiddenChange(Location key, Revision since) {
+        var row = rows.get(catalog().rowKey(key.database(), key.key()));
+        boolean isAbsent = row == null || hasExpired(row);
+        return row != null && row.modified().compareTo(since) > 0
+                || removed.lastHiddenChange(key, isAbsent) > since.number()
+                || earlier.lastHiddenChange(key, isAbsent) > since.number();
+    }
+
+    public RemovedKeys removed() {
+        return removed;
+    }
+
     /// Estimates the memory of the changed rows and their history.
     public long rowHeapBytes() {
         return rows.heapBytes() + history.bytes();
@@ -384,7 +405,9 @@ public final class ChangedKeyspace implements Keyspace {
     ///
     /// @return whether the key existed
     public boolean unlink(int database, Bytes key) {
-        if (stored(database, key) == null) return false;
+        var row = stored(database, key);
+        if (row == null) return false;
+        removed.add(new Location(database, key), row.created());
         change(catalog().rowKey(database, key), null, null);
         return true;
     }
@@ -512,9 +535,10 @@ public final class ChangedKeyspace implements Keyspace {
     }
 
     private void removeExpired(int database, Bytes rowKey) {
+        var key = new Location(database, catalog().keyOf(rowKey));
+        removed.add(key, Objects.requireNonNull(rows.get(rowKey)).created());
         remove(rowKey);
-        notifier.add(Kind.EXPIRED, new Location(database, catalog().keyOf(rowKey)), revision.next(),
-                null);
+        notifier.add(Kind.EXPIRED, key, revision.next(), null);
         expiredKeys++;
     }
 
@@ -549,6 +573,8 @@ public final class ChangedKeyspace implements Keyspace {
     private void clearKeys() {
         var kept = catalog();
         var pages = kept.scripts.read(rows);
+        for (int database = 0; database < Limits.DATABASES; database++)
+            if (kept.keys(database, rows.count()) > 0) removed.addUnnamed(database, revision);
         rows.clear();
         if (!kept.hasLastingParts()) return;
         kept.scripts.write(pages, rows);
@@ -564,6 +590,7 @@ public final class ChangedKeyspace implements Keyspace {
     private void abandonKeys(int database) {
         boolean hasKeys = catalog().keys(database, rows.count()) > 0;
         if (hasKeys || catalog().kept.pops() > 0) rows.editCatalog().flush(database);
+        if (hasKeys) removed.addUnnamed(database, revision);
         if (hasKeys && database == 0) loseHistory();
     }
 
@@ -611,6 +638,8 @@ public final class ChangedKeyspace implements Keyspace {
         rows.editCatalog().swap(one, other);
         if (one == 0 || other == 0) loseHistory();
         advance();
+        removed.addSwap(one, revision);
+        removed.addSwap(other, revision);
         notifier.replaced(one, revision, false);
         notifier.replaced(other, revision, false);
     }

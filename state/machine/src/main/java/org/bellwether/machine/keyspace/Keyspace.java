@@ -90,4 +90,10 @@ public interface Keyspace {
             throw new StorageDamagedException("block " + id + " of a collection is missing");
         return row.value().array();
     }
+
+    /// Whether the key may have changed after a revision, although it looks as it did then. Only
+    /// the keys of a write know their [HiddenChanges].
+    default boolean hasHiddenChange(ChangedKeyspace.Location key, Revision since) {
+        return false;
+    }
 }

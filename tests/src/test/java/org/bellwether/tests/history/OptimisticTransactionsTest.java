@@ -1,0 +1,108 @@
+package org.bellwether.tests.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.bellwether.api.Address;
+import org.bellwether.api.Consistency;
+import org.bellwether.etcd.EtcdPort;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.server.Server;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.simulation.history.Verdict;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+/// Checks histories of Redis, etcd and HTTP clients on the same keys of three nodes, while the
+/// leadership moves. The seed chooses the requests, and the threads choose their order.
+@Tag("integration")
+@Timeout(600)
+class OptimisticTransactionsTest {
+    private static final long SEED = Long.getLong("bellwether.seed", 1);
+    private static final int HISTORIES = Integer.getInteger("bellwether.histories", 40);
+    private static final int HISTORIES_PER_LEADER = 10;
+    private static final int NODES = 3;
+    private static final int CLIENTS = 6;
+    private static final int TRANSACTIONS = 8;
+
+    private final int ports = Ports.row(Port.values().length * NODES);
+    private final List<Server> servers = new ArrayList<>();
+    private final List<OptimisticClient> clients = new ArrayList<>();
+
+    private enum Port {
+        HTTP, PEER, RESP, ETCD
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    private Address address(Port port, int node) {
+        return new Address("127.0.0.1", ports + port.ordinal() * NODES + node % NODES);
+    }
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws StartException {
+        var founders = IntStream.range(0, NODES)
+                .mapToObj(node -> new Founder(dir.resolve("n" + node), "n" + node,
+                        address(Port.HTTP, node), address(Port.PEER, node)))
+                .toList();
+        Bootstrap.createCluster(founders);
+        for (int node = 0; node < NODES; node++) {
+            servers.add(Server.start(new ServerConfig(founders.get(node).dir(), null, null, false)
+                    .withResp(address(Port.RESP, node), null, Consistency.LINEARIZABLE, null)
+                    .withFrontEnd(EtcdPort.at(address(Port.ETCD, node), null, List.of())),
+                    _ -> {}));
+        }
+        Await.until("the newest rules", () -> servers.stream().allMatch(each -> each
+                .client(Runnable::run).cluster().join().rules().version() == RulesVersion.NEWEST));
+        var seeds = new Random(SEED);
+        for (int i = 0; i < CLIENTS; i++) {
+            clients.add(new OptimisticClient(i, seeds.nextLong(), address(Port.RESP, i),
+                    address(Port.ETCD, i), address(Port.HTTP, i)));
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        clients.forEach(OptimisticClient::close);
+        servers.forEach(Server::close);
+    }
+
+    @Test
+    void transactionsOnKeysThatComeAndGoAreLinearizable() throws Exception {
+        try (var threads = Executors.newFixedThreadPool(CLIENTS)) {
+            for (int number = 1; number <= HISTORIES; number++) {
+                var history = new OptimisticHistory();
+                var keys = List.of("a" + number, "b" + number);
+                var running = clients.stream().map(client -> threads.submit(() -> {
+                    for (int i = 0; i < TRANSACTIONS; i++)
+                        client.runTransaction(keys, history);
+                })).toList();
+                if (number % HISTORIES_PER_LEADER == 0) handOverTo(number / HISTORIES_PER_LEADER);
+                for (var each : running)
+                    each.get();
+                assertEquals(Verdict.OK, history.check(), "history " + number + " of seed " + SEED);
+            }
+        }
+    }
+
+    private void handOverTo(int node) {
+        var resp = address(Port.RESP, node);
+        try (var redis = new Jedis(resp.host(), resp.port(), Await.TIMEOUT_MILLIS)) {
+            assertEquals("OK", redis.replicaofNoOne());
+        }
+    }
+}
