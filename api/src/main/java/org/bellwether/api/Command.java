@@ -432,7 +432,8 @@ public sealed interface Command extends StoreRequest
 
     /// Commands and reads that are performed in order, with no other request in between, if no watched key has changed.
     /// Each step sees the changes of the steps before it. If a step is refused, the other steps are still performed. The
-    /// response is [Result.Steps], or [Refusal.ConditionFailed] if a watched key has changed.
+    /// response is [Result.Steps], or [Refusal.ConditionFailed] if a watched key has changed. From
+    /// version 7 of the cluster's rules on, all changes share one revision.
     record Transaction(List<Watch> watches, List<Step> steps) implements Command {
         public Transaction {
             watches = List.copyOf(watches);

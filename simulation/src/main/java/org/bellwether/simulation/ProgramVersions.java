@@ -10,7 +10,7 @@ record ProgramVersions(int first, int last) {
     static final ProgramVersions NEWEST = new ProgramVersions(RulesVersion.NEWEST,
             RulesVersion.NEWEST);
 
-    /// A fifth of the runs upgrade from a released version, and a tenth stay on one.
+    /// A quarter of the runs upgrade from a released version, and a tenth stay on one.
     static ProgramVersions of(Chance chance) {
         return switch (chance.below(20)) {
             case 0 -> new ProgramVersions(RulesVersion.V3, RulesVersion.NEWEST);
@@ -18,6 +18,7 @@ record ProgramVersions(int first, int last) {
             case 3 -> new ProgramVersions(RulesVersion.V5, RulesVersion.NEWEST);
             case 4 -> new ProgramVersions(RulesVersion.V4, RulesVersion.V4);
             case 5 -> new ProgramVersions(RulesVersion.V5, RulesVersion.V5);
+            case 6 -> new ProgramVersions(RulesVersion.V6, RulesVersion.NEWEST);
             default -> NEWEST;
         };
     }

@@ -40,7 +40,7 @@ class RecordedLogTest {
 
     @BeforeAll
     static void read() throws IOException {
-        for (int version = FIRST_RECORDED_VERSION; version <= LAST_RELEASED_VERSION; version++)
+        for (int version = FIRST_RECORDED_VERSION; version <= RulesVersion.NEWEST; version++)
             RECORDINGS.add(Recording.read("version-" + version));
         RECORDINGS.add(Recording.read(CoordinationRecorder.LOG));
         RECORDINGS.add(Recording.read(Version6RareCases.LOG));

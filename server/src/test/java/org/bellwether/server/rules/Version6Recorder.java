@@ -55,7 +55,7 @@ final class Version6Recorder {
         write(args, Version6Encodings.NAME, Version6Encodings.record());
     }
 
-    private static void write(String[] args, String name, List<Recording.Entry> log)
+    static void write(String[] args, String name, List<Recording.Entry> log)
             throws IOException {
         new Recording(args[0], log).write(Path.of(args[1], name + ".gz"));
         log.forEach(entry -> System.out.print(entry.source() + "\n" + entry.effects().indent(4)));

@@ -113,9 +113,10 @@ final class AtomicWrite implements Draft {
     private Outcome dispatch(Command command, ProgramRunner runner) {
         return switch (command) {
             case Command.Plain plain -> change(plain, CommandExecutor::perform);
-            case Command.Transaction transaction -> performAll(transaction);
-            case Command.Program(var code) -> run(runner, code);
-            case NoteEdit edit -> performNoted(edit);
+            case Command.Transaction transaction ->
+                entry.atOneRevision(() -> performAll(transaction));
+            case Command.Program(var code) -> entry.atOneRevision(() -> run(runner, code));
+            case NoteEdit edit -> entry.atOneRevision(() -> performNoted(edit));
             case Txn txn -> performTxn(txn);
             case LeaseEdit edit -> performLeaseEdit(edit);
             case Once once -> performOnce(once, runner);

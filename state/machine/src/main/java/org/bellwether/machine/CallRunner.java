@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class CallRunner {
     /// The work of all timers of one entry.
     private static final long TIMER_STEPS = 200_000;
+    /// Gives each command of one revision other random numbers.
+    private static final long SEED_SPREAD = 0x2545f4914f6cdd1dL;
 
     private final CallTable table;
     private final Limits limits;
@@ -101,7 +103,8 @@ final class CallRunner {
     Outcome write(ChangedKeyspace keyspace, int database, String name, int arguments,
             Function<CommandScope, Result> task) {
         var now = keyspace.now();
-        long seed = keyspace.revision().number() << Integer.SIZE ^ now.elapsedMillis();
+        long seed = keyspace.revision().number() << Integer.SIZE ^ now.elapsedMillis()
+                ^ keyspace.sharingCommands() * SEED_SPREAD;
         var scope = new CommandScope(keyspace, setting(database, now.clockMillis(), seed,
                 workFor(arguments)));
         return change(keyspace, name, scope, task, () -> {

@@ -2,6 +2,7 @@ package org.bellwether.machine;
 
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
@@ -22,6 +23,7 @@ import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
@@ -121,6 +123,24 @@ public final class OpenEntry {
             takeBack();
             return new Outcome.Refused(new Refusal.Rejected(
                     "ERR the write has failed because of a bug, and changed nothing: " + bug));
+        }
+    }
+
+    /// Runs the commands of one write at one revision, so that no watcher sees a part of it.
+    Outcome atOneRevision(Supplier<Outcome> commands) {
+        if (before.version() < RulesVersion.V7) return commands.get();
+        long length = bytes();
+        try {
+            execution.keys().apply(new Mutation.ShareRevision(true));
+            long commandsStart = bytes();
+            var outcome = commands.get();
+            if (bytes() == commandsStart)
+                journal.truncate(length);
+            else
+                journal.add(new Mutation.ShareRevision(false));
+            return outcome;
+        } finally {
+            keyspace.shareRevision(false);
         }
     }
 

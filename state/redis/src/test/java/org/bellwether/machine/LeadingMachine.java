@@ -33,7 +33,8 @@ final class LeadingMachine {
     }
 
     OpenEntry open(long millis, Layers layers) {
-        return machine.open(layers, new Stamp(millis, millis), LIMITS, new DirectHost(layers)).get();
+        return machine.open(layers, new Stamp(millis, millis), LIMITS, new DirectHost(layers))
+                .get();
     }
 
     /// Executes and applies one entry, and returns its payload.

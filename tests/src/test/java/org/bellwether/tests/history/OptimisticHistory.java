@@ -71,7 +71,8 @@ final class OptimisticHistory {
     void exec(int client, String key, String value, Supplier<Boolean> request) {
         add("client " + client + " executes " + key + "=" + value, request,
                 (state, succeeded) -> state.watches.containsKey(client) == succeeded
-                        ? List.of(succeeded ? state.withWatch(client, null).with(key, value) : state)
+                        ? List.of(
+                                succeeded ? state.withWatch(client, null).with(key, value) : state)
                         : List.of());
     }
 

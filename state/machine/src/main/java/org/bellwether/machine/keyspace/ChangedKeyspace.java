@@ -45,6 +45,8 @@ public final class ChangedKeyspace implements Keyspace {
     private HiddenChanges earlier = HiddenChanges.NONE;
     private boolean hasOpenRevision;
     private Revision revision;
+    private boolean sharesRevision;
+    private int sharingCommands;
     private int expiredKeys;
     private boolean hasSeenTime;
     private @Nullable KeyNote note;
@@ -337,9 +339,30 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Ends a command that has changed something.
     public void advance() {
-        revision = revision.next();
+        revision = nextRevision();
         hasOpenRevision = false;
-        history.endRevision();
+        history.endCommand();
+        if (sharesRevision)
+            sharingCommands++;
+        else
+            history.endRevision();
+    }
+
+    /// Begins or ends a run of commands that share one revision.
+    public void shareRevision(boolean begins) {
+        if (sharingCommands > 0) history.endRevision();
+        sharesRevision = begins;
+        sharingCommands = 0;
+    }
+
+    /// Returns how many commands of that run have changed something.
+    public int sharingCommands() {
+        return sharingCommands;
+    }
+
+    @Override
+    public Revision nextRevision() {
+        return sharingCommands > 0 ? revision : revision.next();
     }
 
     /// Sets the value of a key. If the key holds another collection, [#release] it first.
@@ -368,7 +391,9 @@ public final class ChangedKeyspace implements Keyspace {
         if (hasExpired(rowKey)) removeExpired(database, rowKey);
         var current = rows.get(rowKey);
         if (current == null) notifier.created(database, key);
-        var at = revision.next();
+        // A key that is created again at the same revision can get the row of its note.
+        if (current == null && note != null && note.key().key().equals(key)) note = null;
+        var at = nextRevision();
         long version = current == null ? 1 : Math.abs(current.version()) + 1;
         change(rowKey, new Versioned(value.bytes, current == null ? at : current.created(), at,
                 value.isCollection ? -version : version, deadline), traits);
@@ -438,7 +463,7 @@ public final class ChangedKeyspace implements Keyspace {
                 && (traits != null || after == null || !Items.isString(after)))
             TraitsRow.remove(this, rowKey);
         if (traits != null && !traits.equals(Traits.NONE)) TraitsRow.add(this, rowKey, traits);
-        if (batch != null) batch.add(revision.next(), key, replaced, itemOf(key, after));
+        if (batch != null) batch.add(nextRevision(), key, replaced, itemOf(key, after));
     }
 
     /// Returns null if no history records the change of this row.
@@ -538,7 +563,7 @@ public final class ChangedKeyspace implements Keyspace {
         var key = new Location(database, catalog().keyOf(rowKey));
         removed.add(key, Objects.requireNonNull(rows.get(rowKey)).created());
         remove(rowKey);
-        notifier.add(Kind.EXPIRED, key, revision.next(), null);
+        notifier.add(Kind.EXPIRED, key, nextRevision(), null);
         expiredKeys++;
     }
 
@@ -598,7 +623,7 @@ public final class ChangedKeyspace implements Keyspace {
     private void loseHistory() {
         var histories = catalog().histories;
         if (!histories.routes().isEmpty())
-            rows.editCatalog().histories = histories.losing(revision.next());
+            rows.editCatalog().histories = histories.losing(nextRevision());
     }
 
     /// Keeps the changes of some keys from now on. That takes no revision.

@@ -33,7 +33,7 @@ final class HistoryWriter {
     private static final int TRIMMED_BYTES_OF_TICK = 512 * 1024;
 
     private final SortedMap<Integer, PendingChanges> batches = new TreeMap<>();
-    /// The changes of this revision that still lack their cause.
+    /// The changes of this command that still lack their cause.
     private Map<Bytes, EventSlot> unnamed = new HashMap<>();
     private int nextIndex;
     /// The memory of all batches, with their held items.
@@ -195,7 +195,10 @@ final class HistoryWriter {
 
     void endRevision() {
         nextIndex = 0;
-        // Clearing would take as long as the largest revision was.
+    }
+
+    void endCommand() {
+        // Clearing would take as long as the largest command was.
         if (!unnamed.isEmpty()) unnamed = new HashMap<>();
     }
 

@@ -128,7 +128,7 @@ public final class KeptPops {
         keyspace.write(database, key, new RowValue(before.with(list).encode(), true),
                 queue.deadline());
         keyspace.notifier().addEvent(new KeyEvent(database, key, ValueType.LIST.eventGroup(),
-                isLeft ? "lpush" : "rpush", keyspace.revision().next()));
+                isLeft ? "lpush" : "rpush", keyspace.nextRevision()));
         keyspace.advance();
     }
 

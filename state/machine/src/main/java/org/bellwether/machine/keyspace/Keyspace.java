@@ -24,6 +24,11 @@ public interface Keyspace {
 
     Revision revision();
 
+    /// Returns the revision that the next change gets.
+    default Revision nextRevision() {
+        return revision().next();
+    }
+
     /// Returns the number of keys in a database, as defined for [org.bellwether.api.Read.Size].
     long size(int database);
 

@@ -29,7 +29,8 @@ public final class RecentRemovals implements HiddenChanges {
 
     public void addAll(RemovedKeys entry) {
         entry.named.forEach(this::add);
-        entry.unnamed.forEach((database, last) -> databases.unnamed.merge(database, last, Math::max));
+        entry.unnamed
+                .forEach((database, last) -> databases.unnamed.merge(database, last, Math::max));
         databases.swaps.putAll(entry.swaps);
     }
 

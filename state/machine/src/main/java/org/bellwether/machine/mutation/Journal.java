@@ -76,7 +76,8 @@ public final class Journal {
         }
         requireRoom();
         boolean isEvent = mutation instanceof Mutation.Announce
-                || mutation instanceof Mutation.Direct && !(mutation instanceof Mutation.Advance);
+                || mutation instanceof Mutation.Direct && !(mutation instanceof Mutation.Advance)
+                        && !(mutation instanceof Mutation.ShareRevision);
         if (isEvent && ++events > eventsMax)
             throw new WorkLimitException("write", events, eventsMax, "changes and messages");
     }
@@ -129,6 +130,8 @@ public final class Journal {
             }
             case Mutation.RemoveExpired _ -> out.u8(MutationCodes.REMOVE_EXPIRED);
             case Mutation.Advance _ -> out.u8(MutationCodes.ADVANCE);
+            case Mutation.ShareRevision(boolean begins) ->
+                out.u8(MutationCodes.SHARE_REVISION).u8(begins ? 1 : 0);
             case Mutation.Edit edit ->
                 write(edit.patch(),
                         out.u8(MutationCodes.EDIT).u8(MutationCodes.EDITS.indexOf(edit.kind())));

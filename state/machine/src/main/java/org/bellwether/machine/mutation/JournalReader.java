@@ -80,6 +80,7 @@ public final class JournalReader {
                 new Mutation.FinishUpload(key(), uuid(), in.number(), bool());
             case MutationCodes.DROP_UPLOAD -> new Mutation.DropUpload(uuid());
             case MutationCodes.ADVANCE -> new Mutation.Advance();
+            case MutationCodes.SHARE_REVISION -> new Mutation.ShareRevision(bool());
             case MutationCodes.CLEAR -> new Mutation.Clear();
             case MutationCodes.FLUSH -> new Mutation.Flush(database());
             case MutationCodes.SWAP -> new Mutation.Swap(database(), database());

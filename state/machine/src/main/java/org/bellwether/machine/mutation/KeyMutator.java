@@ -80,6 +80,7 @@ public final class KeyMutator {
                 keyspace.backdate(key, new Versioned(Bytes.EMPTY, created, modified, version));
             case Mutation.SkipTo(var revision) -> keyspace.skipTo(revision);
             case Mutation.Advance _ -> keyspace.advance();
+            case Mutation.ShareRevision(boolean begins) -> keyspace.shareRevision(begins);
             case Mutation.Edit edit -> edit(edit);
             case Mutation.Delete(var key) -> {
                 return delete(key, Kind.DELETED);
@@ -217,6 +218,6 @@ public final class KeyMutator {
     }
 
     private Revision next() {
-        return keyspace.revision().next();
+        return keyspace.nextRevision();
     }
 }

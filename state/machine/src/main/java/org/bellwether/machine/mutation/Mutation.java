@@ -91,6 +91,9 @@ public sealed interface Mutation {
     /// Ends a command that has changed keys directly.
     record Advance() implements Direct {}
 
+    /// Begins or ends the commands of one write, which share a revision. It needs version 7.
+    record ShareRevision(boolean begins) implements Direct {}
+
     // Whole databases and expiry. These take a revision themselves.
 
     record Clear() implements Direct {}

@@ -53,6 +53,7 @@ final class MutationCodes {
     static final int RELEASE_POPS = 43;
     static final int ROUTE_HISTORY = 44;
     static final int REMOVE_EXPIRED = 45;
+    static final int SHARE_REVISION = 46;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

@@ -168,7 +168,7 @@ final class StagedKeys {
     }
 
     void announce(int database, Bytes key, char group, String name) {
-        events.add(new KeyEvent(database, key, group, name, keyspace.revision().next()));
+        events.add(new KeyEvent(database, key, group, name, keyspace.nextRevision()));
     }
 
     /// Makes the changes, at one revision. If there are none, it takes no revision, and the events are dropped.
@@ -255,7 +255,7 @@ final class StagedKeys {
         if (wasString || isString) {
             var after = isString ? to.stored(at.database(), at.key()) : null;
             to.notifier().addChange(after == null ? Kind.DELETED : Kind.SET, at,
-                    to.revision().next(), after);
+                    to.nextRevision(), after);
         }
         return true;
     }
