@@ -51,7 +51,7 @@ final class DevAddCommand implements Runnable {
     public void run() {
         var layout = DevFolder.layout(dir);
         if (layout == null)
-            throw new Failure(Exit.USAGE, "there is no cluster in " + dir + "; ./bell dev --dir "
+            throw new Failure(Exit.USAGE, "there is no cluster in " + dir + "; bell dev --dir "
                     + dir + " creates one");
         var larger = larger(layout);
         int number = larger.nodes();
@@ -105,7 +105,7 @@ final class DevAddCommand implements Runnable {
             }
         }
         if (!found.isEmpty()) return found;
-        throw new Failure(Exit.UNAVAILABLE, "no node of " + dir + " answers; ./bell dev --dir "
+        throw new Failure(Exit.UNAVAILABLE, "no node of " + dir + " answers; bell dev --dir "
                 + dir + " starts them (" + String.join("; ", reasons) + ")");
     }
 
@@ -207,7 +207,7 @@ final class DevAddCommand implements Runnable {
             if (System.nanoTime() - deadline > 0) {
                 line.end();
                 throw new Failure(Exit.UNAVAILABLE, DevLayout.name(number)
-                        + " has joined but does not catch up with a leader; ./bell status --node "
+                        + " has joined but does not catch up with a leader; bell status --node "
                         + larger.http(number) + " shows its progress");
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

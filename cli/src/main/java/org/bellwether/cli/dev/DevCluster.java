@@ -143,7 +143,7 @@ final class DevCluster {
         }
         if (!sight.leader().isEmpty()) {
             System.out.println("not all nodes follow " + sight.leader()
-                    + "; ./bell status shows them, and their logs are " + dir + "/n*/node.log");
+                    + "; bell status shows them, and their logs are " + dir + "/n*/node.log");
             return sight;
         }
         throw new Failure(Exit.UNAVAILABLE, "no leader within " + START_TIMEOUT.toSeconds()
@@ -195,7 +195,7 @@ final class DevCluster {
             // A node that is joining is reported by `addRequested`.
             if (entry.getKey() > layout.nodes()) return false;
             String name = DevLayout.name(entry.getKey());
-            System.out.println("%s is gone (exit code %d); ./bell dev restart %s --dir %s starts it"
+            System.out.println("%s is gone (exit code %d); bell dev restart %s --dir %s starts it"
                     .formatted(name, process.exitValue(), name, dir));
             DevRestartCommand.storeExitCode(folder(entry.getKey()), process.exitValue());
             return true;

@@ -175,7 +175,7 @@ public final class DevCommand implements Runnable {
         } else if (!found.isLaidOutAs(wanted)) {
             throw new Failure(Exit.USAGE,
                     ("%s contains a cluster of %d nodes with ports from %d (HTTP),"
-                            + " %d (Redis) and %d (peers), and storage %s. `./bell dev add` adds a node while it"
+                            + " %d (Redis) and %d (peers), and storage %s. `bell dev add` adds a node while it"
                             + " runs; --fresh deletes it and starts a new one")
                             .formatted(dir, found.nodes(), found.httpPort(), found.respPort(),
                                     found.peerPort(), found.storage().label()));

@@ -112,6 +112,10 @@ class PackageTest {
         for (var file : List.of("README.md", "docs/monitoring.md",
                 "packaging/monitoring/dashboard.json", "packaging/monitoring/prometheus.yml"))
             assertTrue(Files.isRegularFile(folder.resolve(file)), file);
+        for (var page : List.of("README.md", "docs/quick-start.md")) {
+            assertEquals(List.of(), Files.readAllLines(folder.resolve(page)).stream()
+                    .filter(line -> line.contains("./bell") || line.contains("JDK 25")).toList());
+        }
         try (var files = Files.walk(folder)) {
             for (var page : files.filter(file -> file.toString().endsWith(".md")
                     && !file.startsWith(folder.resolve("lib"))).toList()) {
