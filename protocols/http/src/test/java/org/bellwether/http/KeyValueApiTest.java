@@ -13,6 +13,7 @@ import java.util.List;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.http.exchange.Options;
 import org.bellwether.redis.RedisCommands;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -487,7 +488,11 @@ class KeyValueApiTest {
         long patience = System.nanoTime() + 10_000_000_000L;
         while (server.put("/v1/kv/k?ttl=300ms", "v").statusCode() == 409)
             assertTrue(System.nanoTime() < patience);
-        assertEquals(400, server.put("/v1/kv/stays?ttl=1h", "v").statusCode());
+        assertEquals(400, server.put("/v1/kv/stays?ttl=1y", "v").statusCode());
+        for (var day : List.of("1d", "24h", "1440m")) {
+            assertEquals(201, server.put("/v1/kv/" + day + "?ttl=" + day, "v").statusCode());
+            assertEquals(Duration.ofDays(1), Options.duration("ttl", day, Long.MAX_VALUE));
+        }
         assertEquals(400, server.put("/v1/kv/k?ttl=-1s", "v").statusCode());
         server.put("/v1/kv/stays?ttl=3600s", "v");
         var body = server.get("/v1/kv/stays", "Accept", "application/json").body();
