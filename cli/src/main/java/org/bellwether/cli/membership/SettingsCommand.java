@@ -42,6 +42,10 @@ public final class SettingsCommand implements Runnable {
         var values = new LinkedHashMap<String, String>();
         for (int i = 0; i < words.size(); i += 2) {
             named.add(settingOf(words.get(i)));
+            if (values.containsKey(named.getLast().word())) {
+                throw new Failure(Exit.USAGE, named.getLast().word()
+                        + " is given twice; a list is one value, such as 'queue: celery'");
+            }
             if (i + 1 < words.size())
                 values.put(named.getLast().word(), words.get(i + 1));
             else if (i > 0) throw new Failure(Exit.USAGE, named.getLast().word() + " has no value");

@@ -95,14 +95,25 @@ public final class ArchiveOptions {
 
     /// @param option for the error message
     public static Instant timeOf(String option, String text) {
+        return timeOf(option, text, ZoneId.systemDefault());
+    }
+
+    static Instant timeOf(String option, String text, ZoneId zone) {
         try {
             if (text.endsWith(AGO)) {
                 return Instant.now().minus(BackupSchedule.parseDuration(option,
                         text.substring(0, text.length() - AGO.length())));
             }
             var time = TIME.parseBest(text.replace(' ', 'T'), Instant::from, LocalDateTime::from);
+            if (time instanceof LocalDateTime local
+                    && zone.getRules().getTransition(local) != null) {
+                throw new Failure(Exit.USAGE,
+                        option + ": the clocks of " + zone + " skip or repeat '"
+                                + text + "'; add its offset, such as "
+                                + zone.getRules().getOffset(local));
+            }
             var instant = time instanceof LocalDateTime local
-                    ? local.atZone(ZoneId.systemDefault()).toInstant()
+                    ? local.atZone(zone).toInstant()
                     : Instant.from(time);
             return Instant.ofEpochMilli(instant.toEpochMilli());
         } catch (DateTimeException | IllegalArgumentException | ArithmeticException invalid) {
