@@ -3,7 +3,6 @@ package org.bellwether.api;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,7 +18,7 @@ public enum Setting {
     /// `auto` to record only the keys that a request needs.
     HISTORY("auto", text -> oneOf(List.of("auto", "on", "off"), text)),
     /// Key prefixes whose changes may be recorded, separated by spaces; empty for all keys.
-    HISTORY_PREFIXES("", Setting::prefixes),
+    HISTORY_PREFIXES("", PrefixList::normalize),
     /// Retention of recorded changes, in seconds.
     HISTORY_SECONDS("300", text -> number(text, 1, Integer.MAX_VALUE)),
     /// Size limit for the history of one prefix, in bytes or like `64mb`. All histories together
@@ -36,7 +35,7 @@ public enum Setting {
     /// Eviction policy when `maxmemory` is reached: one of [#POLICIES].
     MAXMEMORY_POLICY("noeviction", Setting::policy),
     /// Key prefixes that may be evicted, separated by spaces; empty for all keys.
-    MAXMEMORY_PREFIXES("", Setting::prefixes),
+    MAXMEMORY_PREFIXES("", PrefixList::normalize),
     /// Sample size for eviction, 1 to 64. Larger samples are more accurate, and use more CPU.
     MAXMEMORY_SAMPLES("5", text -> number(text, 1, 64)),
     /// Keyspace notifications to publish, with the same letters as in Redis; empty for none.
@@ -46,7 +45,7 @@ public enum Setting {
     RDB_FORMAT("redis-7.0", Setting::rdbFormat),
     /// Key prefixes of the lists whose popped jobs are redelivered if a node fails, separated by
     /// spaces; empty for none.
-    REDELIVER_PREFIXES("", Setting::prefixes),
+    REDELIVER_PREFIXES("", PrefixList::normalize),
     /// Commands that take at least this many microseconds enter the slow log; -1 disables it.
     SLOWLOG_LOG_SLOWER_THAN("10000", text -> number(text, -1, Long.MAX_VALUE)),
     /// Maximum number of entries in each node's slow log, which also holds at most 4 MiB.
@@ -65,7 +64,6 @@ public enum Setting {
     public static final String EVENT_CLASSES = "g$lshzxetd";
 
     private static final String OTHER_EVENT_FLAGS = "nKEm";
-    private static final int PREFIXES_CHARS_MAX = 1024;
 
     private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
     private final String defaultValue;
@@ -94,10 +92,29 @@ public enum Setting {
         return defaultValue;
     }
 
-    /// Returns a value as it is stored and shown.
+    /// Returns a value as it is stored and shown. A prefix that looks like the punctuation of a
+    /// list, such as `a,b`, is valid only if it is written twice in a row.
     ///
     /// @throws IllegalArgumentException if it is not valid, with Redis's reason
     public String parse(String text) {
+        var value = normalize(text);
+        if (this == HISTORY_PREFIXES || this == MAXMEMORY_PREFIXES || this == REDELIVER_PREFIXES)
+            PrefixList.requireUnambiguous(value);
+        return value;
+    }
+
+    /// Returns why [#parse] refuses a text, or null. An earlier release may have stored such a text.
+    public @Nullable String problemWith(String text) {
+        try {
+            var _ = parse(text);
+            return null;
+        } catch (IllegalArgumentException invalid) {
+            return invalid.getMessage();
+        }
+    }
+
+    /// Like [#parse], but accepts ambiguous prefixes.
+    String normalize(String text) {
         return parser.apply(text);
     }
 
@@ -144,19 +161,6 @@ public enum Setting {
         return words(text.replace(',', ' ')).stream()
                 .map(word -> Integer.valueOf(number(word, 0, Limits.DATABASES - 1))).distinct()
                 .sorted().map(String::valueOf).collect(Collectors.joining(" "));
-    }
-
-    private static String prefixes(String text) {
-        if (text.length() > PREFIXES_CHARS_MAX) {
-            throw new IllegalArgumentException(
-                    "the prefixes have at most " + PREFIXES_CHARS_MAX + " characters together");
-        }
-        if (text.chars().anyMatch(each -> Character.isISOControl(each) || each == 0xFFFD))
-            throw new IllegalArgumentException("a prefix is UTF-8 without control characters");
-        var prefixes = words(text);
-        if (prefixes.stream().anyMatch(prefix -> prefix.endsWith("*")))
-            throw new IllegalArgumentException("a prefix is not a pattern: omit the *");
-        return String.join(" ", new TreeSet<>(prefixes));
     }
 
     static List<String> words(String text) {

@@ -39,7 +39,7 @@ public record Settings(SortedMap<String, String> values) {
 
     /// Returns the value of a setting that is a list.
     public List<String> list(Setting setting) {
-        return Setting.words(get(setting));
+        return Setting.words(get(setting)).stream().distinct().toList();
     }
 
     /// Returns a text that the cluster keeps for one of its own tasks; empty if there is none. A

@@ -47,6 +47,10 @@ final class ReferencePages {
                         `bell config` prints the current values. Ports, memory and the time limit for scripts are
                         [options of each node](options.md#bell-serve).
 
+                        Separate prefixes by spaces: `queue: {bull}: celery`. A list with commas, semicolons, quotes, comments or
+                        enclosing brackets is ambiguous, and is refused. If your keys do contain such punctuation, write that prefix twice
+                        in a row: `eu,west: eu,west:`. An ambiguous value from an earlier release stays in effect, and `bell status` warns.
+
                         | Setting | Default | Description |
                         |---|---|---|
                         """);
