@@ -73,12 +73,15 @@ final class BootstrapOptions {
                 restoreKeyFile);
     }
 
-    /// Returns what the cluster file says now.
+    /// Returns what the cluster file says now, for the creation of a cluster.
     ///
     /// @throws Failure if it is invalid
     Declaration declaration() {
+        if (clusterFile == null) return Declaration.EMPTY;
         try {
-            return clusterFile == null ? Declaration.EMPTY : ClusterFile.read(clusterFile);
+            return restoreFrom == null
+                    ? ClusterFile.read(clusterFile)
+                    : ClusterFile.readForRestore(clusterFile);
         } catch (IllegalArgumentException invalid) {
             throw new Failure(Exit.USAGE, String.valueOf(invalid.getMessage()));
         }

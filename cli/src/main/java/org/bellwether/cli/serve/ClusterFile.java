@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.backups.BackupSchedule;
 import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.options.PasswordFile;
@@ -68,9 +69,26 @@ final class ClusterFile {
     ///
     /// @throws IllegalArgumentException with a message for the operator
     static Declaration read(Path file) {
+        return read(file, ClusterFile::readSection);
+    }
+
+    /// Like [#read], but skips the invalid sections that a restore can do without.
+    static Declaration readForRestore(Path file) {
+        return read(file, (parser, section) -> {
+            try {
+                parser.readSection(section);
+            } catch (IllegalArgumentException | TypeConversionException | Failure invalid) {
+                // That section has the key, and shows whether there are newer backups.
+                if (section.heading().equals("backups")) throw invalid;
+            }
+        });
+    }
+
+    private static Declaration read(Path file, BiConsumer<ClusterFile, FileSection> reader) {
         var parser = new ClusterFile(file);
         try {
-            parser.sectionsOf(SavedText.read(file, BYTES_MAX)).forEach(parser::readSection);
+            for (var section : parser.sectionsOf(SavedText.read(file, BYTES_MAX)))
+                reader.accept(parser, section);
             return new Declaration(parser.voters, parser.settings, parser.backups, parser.users);
         } catch (IOException broken) {
             throw new IllegalArgumentException(
@@ -131,7 +149,8 @@ final class ClusterFile {
     private void readSettings(FileSection section) {
         forEach(section, Stream.of(Setting.values()).map(Setting::word).toList(), (name, value) -> {
             var setting = Objects.requireNonNull(Setting.named(name));
-            settings.put(setting, setting.parse(value));
+            // Ambiguous prefixes leave the rest of the file valid.
+            settings.putAll(new SettingsEdit(Map.of(setting, value)).values());
         });
     }
 

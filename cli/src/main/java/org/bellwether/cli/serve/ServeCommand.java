@@ -258,8 +258,8 @@ public final class ServeCommand implements Runnable {
 
     private void serve(Logger log, LogOutput output, FolderOwner owner) throws StartException {
         boolean isNew = (fresh || !join.isEmpty()) && !Bootstrap.isNode(dir);
-        // A member starts despite a mistake in the file, which may have reached all nodes.
-        if (isNew) bootstrap.declaration();
+        // Members and replacements start despite a mistake, which may have reached all nodes.
+        if (isNew && fresh) bootstrap.declaration();
         var contacts = isNew && !fresh ? security.contacts(join) : null;
         var host = chooseAddresses(isNew, contacts != null && contacts.isInvited());
         var etcdAddress = etcd.address(host);

@@ -45,8 +45,11 @@ final class UnattendedStart {
         while (true) {
             switch (action) {
                 case AskNode(var address) -> action = attempt.onReply(listed.ask(address));
-                case CheckBackups _ ->
+                case CheckBackups _ -> {
+                    // All nodes are empty, so an invalid cluster file is a usage error.
+                    node.options().declaration();
                     action = attempt.onBackups(failureOf(ClusterCreation::checkBackups));
+                }
                 case ReserveNode(var address, var id) ->
                     action = attempt.onReply(listed.reserve(address, id));
                 case CreateCluster _ -> {

@@ -14,14 +14,17 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.folder.JoinFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Applies a node's cluster file whenever its content changes, on a thread of its own.
 ///
-/// A new version reaches the nodes one after another. So each node remembers in its data directory
-/// which version it has dealt with: an old copy undoes nothing, even after a failover or a restart.
+/// A new version reaches the nodes one after another, and files carry no order. So a node applies
+/// its file only if it has seen the file change since the cluster got its version. For restarts, it
+/// records in its data directory which version it has dealt with. The file of a node that joins, or
+/// that has missed a version, may be older or newer: it is applied once all members have it.
 public final class ClusterFileWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterFileWatch.class);
     private static final String APPLIED = "cluster-file.applied";
@@ -32,6 +35,8 @@ public final class ClusterFileWatch implements AutoCloseable {
 
     private final DeclarationWriter writer;
     private final Path appliedFile;
+    /// Whether this node has created or restored its cluster.
+    private final boolean isFounder;
     private volatile @Nullable Thread thread;
     private volatile @Nullable String problem;
     /// Whether a change has been noticed, and is not applied yet.
@@ -41,6 +46,8 @@ public final class ClusterFileWatch implements AutoCloseable {
     private @Nullable Declaration lastRead;
     /// Of `lastRead`; empty until it is needed.
     private String fingerprint = "";
+    /// The cluster's version when the file was edited; null once the edit has been dealt with.
+    private @Nullable String versionAtEdit;
     private int checksToSkip;
     /// Whether a failed attempt may have overwritten a part of the version that the cluster names.
     private boolean isUnfinished;
@@ -50,6 +57,7 @@ public final class ClusterFileWatch implements AutoCloseable {
             Path dir) {
         this.writer = new DeclarationWriter(store, security, loop);
         this.appliedFile = dir.resolve(APPLIED);
+        this.isFounder = !Files.exists(dir.resolve(JoinFiles.MEMBERSHIP));
     }
 
     /// @param file reads the file, or throws an [IllegalArgumentException] that says what is wrong
@@ -78,6 +86,9 @@ public final class ClusterFileWatch implements AutoCloseable {
             var read = file.get();
             if (!read.equals(lastRead)) {
                 isPending = lastRead != null;
+                // A rotated password makes an outdated file no newer.
+                if (lastRead != null && !read.equalsIgnoringPasswords(lastRead))
+                    versionAtEdit = writer.version();
                 // A file that is being written lacks users, so two reads must agree.
                 lastRead = read;
                 fingerprint = "";
@@ -103,27 +114,52 @@ public final class ClusterFileWatch implements AutoCloseable {
         if (cluster == null) return;
         if (fingerprint.isEmpty()) fingerprint = wanted.fingerprint(cluster, passwords);
         writer.readProof(wanted, cluster, passwords);
-        if (!Files.exists(appliedFile)
-                || !Files.readString(appliedFile, ISO_8859_1).equals(fingerprint)) {
+        var mistake = DeclaredSettings.problem(wanted);
+        if (mistake != null && problem == null) report(mistake);
+        var recorded = recorded();
+        if (!recorded.equals(fingerprint) || !writer.isApplied(fingerprint)) {
             writer.catchUp();
-            if (isUnfinished || !writer.isApplied(fingerprint)) {
-                // If this attempt fails and the operator reverts the file, that is a change too.
-                Files.deleteIfExists(appliedFile);
-                isUnfinished = true;
-                isPending = true;
-                if (problem == null) log.info("applying the cluster file");
-                writer.apply(wanted, fingerprint, passwords);
-                isUnfinished = false;
-                log.info("applied the cluster file");
-            }
-            AtomicFile.replace(appliedFile, fingerprint.getBytes(ISO_8859_1));
+            if (isUnfinished || isDue(recorded)) apply(wanted, passwords);
+            if (!recorded().equals(fingerprint))
+                AtomicFile.replace(appliedFile, fingerprint.getBytes(ISO_8859_1));
         }
+        versionAtEdit = null;
         isPending = !writer.isApplied(fingerprint);
         if (!isPending) {
-            report(null);
+            // Withdraws what this node has announced.
+            var _ = writer.announce(fingerprint);
+            report(mistake);
         } else if (writer.isOvertaken(fingerprint)) {
-            report("another node has applied a different version");
+            report("another node has applied a different version. This one is applied once all"
+                    + " members have it, or when you change an entry while this node runs");
         }
+    }
+
+    /// Returns the fingerprint of the last file that this node has dealt with; empty for none.
+    private String recorded() throws IOException {
+        return Files.exists(appliedFile) ? Files.readString(appliedFile, ISO_8859_1) : "";
+    }
+
+    private boolean isDue(String recorded) throws InterruptedException {
+        var version = writer.version();
+        if (version.equals(fingerprint)) return !writer.isApplied(fingerprint);
+        // A restored cluster begins with the version in its backup.
+        boolean isFirst = version.isEmpty() || isFounder && recorded.isEmpty();
+        boolean isNewer = !recorded.equals(fingerprint)
+                && (version.equals(recorded) || version.equals(versionAtEdit));
+        return isFirst || isNewer || writer.announce(fingerprint);
+    }
+
+    private void apply(Declaration wanted, DeclaredPasswords passwords)
+            throws InterruptedException, IOException {
+        // If this attempt fails and the operator reverts the file, that is a change too.
+        Files.deleteIfExists(appliedFile);
+        isUnfinished = true;
+        isPending = true;
+        if (problem == null) log.info("applying the cluster file");
+        writer.apply(wanted, fingerprint, passwords);
+        isUnfinished = false;
+        log.info("applied the cluster file");
     }
 
     private void report(@Nullable String current) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The content of a cluster file, with that of its password files.
 ///
 /// @param voters   null if the file does not set them
-/// @param settings with [parsed][Setting#parse] values
+/// @param settings with values as they are stored; prefixes may be [ambiguous][DeclaredSettings]
 /// @param backups  null if the file has no schedule
 public record Declaration(@Nullable Integer voters, Map<Setting, String> settings,
         @Nullable BackupSchedule backups, List<DeclaredUser> users) {
@@ -38,6 +38,12 @@ public record Declaration(@Nullable Integer voters, Map<Setting, String> setting
         users.forEach(each -> items.add(itemOf(each.user())));
         if (backups != null) items.add(BACKUPS);
         return items;
+    }
+
+    boolean equalsIgnoringPasswords(Declaration other) {
+        return equals(new Declaration(other.voters, other.settings, other.backups, users))
+                && users.stream().map(DeclaredUser::user).toList()
+                        .equals(other.users.stream().map(DeclaredUser::user).toList());
     }
 
     static String itemOf(Setting setting) {

@@ -1,8 +1,9 @@
 package org.bellwether.server.declared;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,13 +20,13 @@ import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.BackupSchedule;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Login;
+import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.SettingsChange;
 import org.bellwether.frontend.security.UserStore;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// All methods block, and throw an [OutcomeException] if a request fails.
 final class DeclarationWriter {
     private static final String NOTE = "cluster-file";
+    private static final String WAITING_NOTE = "cluster-file-waiting";
     private static final String UNFINISHED = "applying ";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int ATTEMPTS_MAX = 3;
@@ -74,8 +76,33 @@ final class DeclarationWriter {
 
     /// Whether the last declaration that a node has begun to apply is another one.
     boolean isOvertaken(String fingerprint) throws InterruptedException {
+        return !version().equals(fingerprint);
+    }
+
+    /// Returns the fingerprint of the last declaration that a node has begun to apply; empty if
+    /// there is none.
+    String version() throws InterruptedException {
         var note = note();
-        return !note.startsWith(fingerprint) && !note.startsWith(UNFINISHED + fingerprint);
+        return note.substring(note.startsWith(UNFINISHED) ? UNFINISHED.length() : 0)
+                .split("\\s", 2)[0];
+    }
+
+    /// Tells the other members which file this node has, while that is not the cluster's version.
+    ///
+    /// @return whether all members have this file in place of the cluster's version
+    boolean announce(String fingerprint) throws InterruptedException {
+        var version = version();
+        var change = " " + PasswordHash.digest((version + fingerprint).getBytes(UTF_8));
+        var self = get(store::node).self().id().toString();
+        var members = get(store::cluster).members().stream()
+                .map(peer -> peer.member().id().toString()).toList();
+        var before = get(store::settings).note(WAITING_NOTE);
+        var lines = new TreeSet<>(before.lines().toList());
+        lines.removeIf(
+                line -> line.startsWith(self) || members.stream().noneMatch(line::startsWith));
+        if (!version.equals(fingerprint)) lines.add(self + change);
+        replaceNote(WAITING_NOTE, before, String.join("\n", lines));
+        return members.stream().allMatch(member -> lines.contains(member + change));
     }
 
     /// Passes on the proof of the node that has applied the last declaration.
@@ -102,14 +129,14 @@ final class DeclarationWriter {
         var managed = new TreeSet<>(wanted.items());
         before.lines().skip(1).forEach(managed::add);
         var unfinished = noteOf(UNFINISHED + fingerprint, managed);
-        replaceNote(before, unfinished);
+        replaceNote(NOTE, before, unfinished);
         if (isFinished(fingerprint)) return;
         applySettings(wanted, managed);
         applyVoters(wanted.voters());
         if (managed.contains(Declaration.BACKUPS)) applyBackups(wanted.backups());
         var proof = applyUsers(wanted, managed, fingerprint, passwords);
         if (proof == null) return;
-        replaceNote(unfinished, noteOf(fingerprint + " " + proof, wanted.items()));
+        replaceNote(NOTE, unfinished, noteOf(fingerprint + " " + proof, wanted.items()));
         if (isOvertaken(fingerprint)) throw new OutcomeException(OVERTAKEN);
     }
 
@@ -121,14 +148,7 @@ final class DeclarationWriter {
 
     private void applySettings(Declaration wanted, Set<String> managed)
             throws InterruptedException {
-        var current = get(store::settings);
-        var changes = new EnumMap<Setting, String>(Setting.class);
-        for (var setting : Setting.values()) {
-            var value = wanted.settings().getOrDefault(setting, setting.defaultValue());
-            if (managed.contains(Declaration.itemOf(setting))
-                    && !value.equals(current.get(setting)))
-                changes.put(setting, value);
-        }
+        var changes = DeclaredSettings.changes(wanted, managed, get(store::settings));
         if (!changes.isEmpty())
             perform(done -> audited.configure(new SettingsEdit(changes), TIMEOUT, done));
     }
@@ -209,10 +229,11 @@ final class DeclarationWriter {
     }
 
     /// Does nothing if another node has changed the note first. Afterwards, [#note] is up to date.
-    private void replaceNote(String expected, String value) throws InterruptedException {
+    private void replaceNote(String name, String expected, String value)
+            throws InterruptedException {
         if (value.equals(expected)) return;
         Outcome outcome = call(
-                done -> store.write(new NoteEdit(NOTE, expected, value), TIMEOUT, done));
+                done -> store.write(new NoteEdit(name, expected, value), TIMEOUT, done));
         if (!(outcome instanceof Outcome.Applied
                 || outcome instanceof Outcome.Refused(Refusal.Conflict _)))
             throw new OutcomeException(outcome);
