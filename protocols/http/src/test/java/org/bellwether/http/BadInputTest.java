@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Sends malformed, oversized and contradictory requests. Each gets a clear error without a stack
 /// trace, and changes nothing.
@@ -224,5 +227,24 @@ class BadInputTest {
             }
         }
         assertEquals(404, node.get("noise").statusCode(), "seed " + seed);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            POST | /v1/txn      | twice    | {"if":[{"key":"a","exists":true}],"if":[]}
+            POST | /v1/batch    | twice    | {"delete":{"key":"a"},"delete":{"key":"b"}}
+            PUT  | /v1/settings | twice    | {"redeliver-prefixes":"a","redeliver-prefixes":"b"}
+            PUT  | /v1/settings | twice    | {"timeout":"1","TIMEOUT":"0"}
+            PUT  | /v1/settings | behind   | {"timeout":"0"},{"maxmemory-prefixes":"a"}
+            PUT  | /v1/settings | a string | {"timeout":"0","maxmemory-prefixes":null}
+            PUT  | /v1/settings | spaces   | {"redeliver-prefixes":"a, b"}
+            PUT  | /v1/users/a  | twice    | {"enabled":false,"enabled":true}
+            PUT  | /v1/users/a  | behind   | {"rights":{}},"enabled":false}
+            """)
+    void noPartOfABodyIsDropped(String method, String path, String reason, String body)
+            throws Exception {
+        var answer = node.send(method, path, Bytes.utf8(body).array());
+        assertEquals(400, answer.statusCode(), text(answer));
+        assertTrue(text(answer).contains(reason), text(answer));
     }
 }

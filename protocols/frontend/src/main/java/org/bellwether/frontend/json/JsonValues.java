@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads JSON whose strings may have any length.
@@ -18,29 +19,42 @@ public final class JsonValues {
     private static final JsonStream STREAM = JsonStream.builder().build();
     private static final int DEPTH_MAX = 32;
 
-    private JsonValues() {}
+    private final Consumer<String> onDuplicate;
+
+    private JsonValues(Consumer<String> onDuplicate) {
+        this.onDuplicate = onDuplicate;
+    }
 
     /// Returns the fields in their order. Each is a string, a number, a boolean, a list, a map, or null.
     ///
     /// @throws IllegalArgumentException if the text is not a JSON object
     public static Map<String, @Nullable Object> parseObject(byte[] text) {
+        return parseObject(text, _ -> {});
+    }
+
+    /// @param onDuplicate gets each name that an object repeats; unless it throws, the last one wins
+    public static Map<String, @Nullable Object> parseObject(byte[] text,
+            Consumer<String> onDuplicate) {
         try (var in = STREAM.reader(text)) {
-            return readObject(in, 1);
+            return new JsonValues(onDuplicate).readObject(in, 1);
         } catch (JsonException | IllegalStateException | IndexOutOfBoundsException garbled) {
             throw new IllegalArgumentException(garbled.getMessage(), garbled);
         }
     }
 
-    private static Map<String, @Nullable Object> readObject(JsonReader in, int depth) {
+    private Map<String, @Nullable Object> readObject(JsonReader in, int depth) {
         var fields = new LinkedHashMap<String, @Nullable Object>();
         in.beginObject();
-        while (in.hasNextField())
-            fields.put(in.nextField(), read(in, depth));
+        while (in.hasNextField()) {
+            var name = in.nextField();
+            if (fields.containsKey(name)) onDuplicate.accept(name);
+            fields.put(name, read(in, depth));
+        }
         in.endObject();
         return fields;
     }
 
-    private static List<@Nullable Object> readArray(JsonReader in, int depth) {
+    private List<@Nullable Object> readArray(JsonReader in, int depth) {
         var elements = new ArrayList<@Nullable Object>();
         in.beginArray();
         while (in.hasNextElement())
@@ -49,7 +63,7 @@ public final class JsonValues {
         return elements;
     }
 
-    private static @Nullable Object read(JsonReader in, int depth) {
+    private @Nullable Object read(JsonReader in, int depth) {
         if (depth > DEPTH_MAX)
             throw new IllegalArgumentException("JSON with more than " + DEPTH_MAX + " levels");
         if (in.isNullValue()) return null;

@@ -2,6 +2,7 @@ package org.bellwether.http.routes;
 
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
@@ -22,13 +23,29 @@ final class BodyFields {
 
     static BodyFields parse(byte[] text, String place) {
         try {
-            var fields = JsonValues.parseObject(text);
+            var fields = JsonValues.parseObject(text, name -> {
+                throw BadRequest.of(place + " has the field '" + Bytes.utf8(name) + "' twice");
+            });
             if (hasTrailingText(text))
                 throw BadRequest.of(place + " has text behind its JSON object");
             return new BodyFields(fields, place);
         } catch (IllegalArgumentException malformed) {
+            // Its message could contain a secret.
             throw BadRequest.of(place + " is not a JSON object");
         }
+    }
+
+    /// Reads a body that is an object of strings, or is empty.
+    static Map<String, String> texts(Bytes body) {
+        var texts = new HashMap<String, String>();
+        if (body.isEmpty()) return texts;
+        var fields = parse(body.array(), "the body");
+        fields.remaining.forEach((name, value) -> {
+            if (!(value instanceof String text))
+                throw fields.error("'" + Bytes.utf8(String.valueOf(name)) + "' must be a string");
+            texts.put(String.valueOf(name), text);
+        });
+        return texts;
     }
 
     /// The parser stops at the end of the object, so a second operation would be lost silently.

@@ -47,7 +47,7 @@ public final class ScheduleRoutes {
     }
 
     private void schedule(Exchange exchange) {
-        var fields = TextFields.parse(exchange.body());
+        var fields = BodyFields.texts(exchange.body());
         if (!BackupSchedule.NAMES.containsAll(fields.keySet()))
             throw BadRequest
                     .of("the fields of a schedule are " + String.join(", ", BackupSchedule.NAMES));

@@ -16,7 +16,7 @@ record SecretsBody(@Nullable String password, @Nullable Authority authority) {
     /// @param body may be empty
     /// @param fields those that the route takes: `password`, `authority`
     static SecretsBody parse(Bytes body, String... fields) {
-        var given = TextFields.parse(body);
+        var given = BodyFields.texts(body);
         if (!List.of(fields).containsAll(given.keySet()))
             throw BadRequest.of("the body has only these fields: " + String.join(", ", fields));
         var password = given.get("password");

@@ -3,6 +3,8 @@ package org.bellwether.http.routes;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
+import java.util.stream.Stream;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
@@ -35,6 +37,16 @@ public final class SettingsRoutes {
         routes.addWithParameters(HttpMethod.PUT, PATH, RouteAccess.ADMIN, this::change);
     }
 
+    /// Returns a warning for each ambiguous value that an earlier release has stored. They omit the
+    /// values, which only administrators may read.
+    static List<String> warnings(Settings settings) {
+        return Stream.of(Setting.values())
+                .filter(setting -> setting.problemWith(settings.get(setting)) != null)
+                .map(setting -> setting.word() + " has punctuation that counts as a part of a"
+                        + " prefix; set it again, with only spaces between the prefixes")
+                .toList();
+    }
+
     private void show(Exchange exchange) {
         store.awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT, outcome -> exchange.answer(
                 outcome instanceof Outcome.Applied
@@ -52,12 +64,14 @@ public final class SettingsRoutes {
     private void change(Exchange exchange) {
         var timeout = new Parameters(exchange).remainingOptions(store).timeout();
         var values = new EnumMap<Setting, String>(Setting.class);
-        TextFields.parse(exchange.body()).forEach((name, text) -> {
+        BodyFields.texts(exchange.body()).forEach((name, text) -> {
             var setting = Setting.named(name);
             if (setting == null)
                 throw BadRequest
                         .of("'" + name.substring(0, Math.min(name.length(), QUOTED_CHARS_MAX))
                                 + "' is not a setting; GET " + PATH + " names them");
+            if (values.containsKey(setting))
+                throw BadRequest.of(setting.word() + " is given twice");
             try {
                 values.put(setting,
                         setting.parse(text));

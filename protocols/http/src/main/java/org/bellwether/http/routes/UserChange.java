@@ -43,6 +43,8 @@ final class UserChange {
             while (json.hasNextField())
                 change.read(json.nextField(), json);
             json.endObject();
+            // Refuses repeated fields, and text behind the object.
+            var _ = BodyFields.parse(body.array(), "the body");
             return change;
         } catch (JsonException | IllegalStateException | IllegalArgumentException malformed) {
             // Its message could contain the password.
