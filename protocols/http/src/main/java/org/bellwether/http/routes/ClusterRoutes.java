@@ -119,6 +119,7 @@ public final class ClusterRoutes {
     private List<String> warnings(ClusterView view) {
         var warnings = new ArrayList<>(view.warnings());
         warnings.addAll(nodeWarnings.get());
+        warnings.addAll(SettingsRoutes.warnings(store.settings()));
         long limit = store.settings().number(Setting.MAXMEMORY);
         var statistics = store.statistics();
         var usage = limit == 0 || statistics == null ? null : statistics.usage();
