@@ -19,6 +19,7 @@ import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.node.log.EntryReplay;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
+import org.bellwether.raft.Position;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
@@ -66,6 +67,7 @@ public final class BackupRestore {
     /// The result of a restore.
     ///
     /// @param founding the membership of the new cluster
+    /// @param revision of the data in the old cluster
     /// @param hold     its [note of an import][Settings#IMPORT]
     public record Restored(Membership founding, long revision, long keys, String hold) {
         /// Whether the cluster refuses writes, as during an import.
@@ -127,17 +129,19 @@ public final class BackupRestore {
             DataFolder.markRestore(dir);
             Folders.delete(dir.resolve(Tables.FOLDER));
             Restored restored;
+            Position base;
             try (var tables = Tables.open(dir, config.storage())) {
                 installRows(source, tables.storage(), progress);
                 var last = replay(source, tables.storage(), as);
                 restored = adopt(founding(last == null ? old : last, config, as), tables.storage());
+                base = FoundedTables.logBase(tables.storage());
             }
             var founding = restored.founding();
             // The log comes last, because a folder with a log counts as a node.
             try (var log = NewLogFolder.afterTables(dir,
                     new Identity(founding.members().getFirst().id(),
                             founding.cluster()),
-                    founding.bootstrapEntry(), FoundedTables.LOG_BASE)) {
+                    founding.bootstrapEntry(), base)) {
                 Renames.run(log::putInPlace);
             }
             deleteMarkers(dir);
@@ -274,11 +278,11 @@ public final class BackupRestore {
         return memberships.peek();
     }
 
-    private static Restored adopt(Membership founding, Storage storage) {
+    private static Restored adopt(Membership founding, Storage storage) throws IOException {
         FoundedTables.adopt(founding, storage);
         var mark = storage.metadata();
         var catalog = Catalog.read(mark.version(), storage::get);
-        return new Restored(founding, mark.revision().number(), catalog.allKeys(mark.keys()),
-                catalog.settings().note(Settings.IMPORT));
+        return new Restored(founding, FoundedTables.keptRevision(storage).number(),
+                catalog.allKeys(mark.keys()), catalog.settings().note(Settings.IMPORT));
     }
 }

@@ -68,10 +68,11 @@ public final class ClusterRecovery {
             // The new log belongs to the new cluster, and so must the tables.
             TablesOwner.write(copy.path(), founding.cluster());
             var summary = summary(node, founding);
+            var base = FoundedTables.logBase(node.storage());
             // The folder stays locked after this.
             node.closeFiles();
             try (var fresh = NewLogFolder.afterTables(dir, identity(founding),
-                    founding.bootstrapEntry(), FoundedTables.LOG_BASE)) {
+                    founding.bootstrapEntry(), base)) {
                 Renames.run(renames -> {
                     if (hasLog && Files.exists(old)) renames.rename(old, freeName(old));
                     if (hasLog) renames.rename(log, old);
@@ -178,8 +179,8 @@ public final class ClusterRecovery {
         var mark = node.storage().metadata();
         long keys = Catalog.read(mark.version(), node.storage()::get).allKeys(mark.keys());
         return new Summary(node.identity.cluster(), founding.cluster(),
-                founding.members().getFirst(), mark.revision().number(), keys,
-                node.recovered.commitIndex(), node.recovered.last().index(),
+                founding.members().getFirst(), FoundedTables.keptRevision(node.storage()).number(),
+                keys, node.recovered.commitIndex(), node.recovered.last().index(),
                 node.lastMembership().members().stream().filter(Member::voter).toList());
     }
 

@@ -1,27 +1,63 @@
 package org.bellwether.server.offline;
 
-import org.bellwether.api.Bytes;
+import java.io.IOException;
+import org.bellwether.api.Revision;
+import org.bellwether.legacy.LegacyRules;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.RevisionGap;
+import org.bellwether.node.config.ClusterEpoch;
+import org.bellwether.node.log.EntryReplay;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.SnapshotHead;
 
 /// Creates the initial tables of a new cluster from a backup, or from the last node of another
 /// cluster.
 final class FoundedTables {
-    /// The log of the new cluster begins after this position. So a new node cannot take the log
+    /// The log of the new cluster begins after this index. So a new node cannot take the log
     /// alone for the complete state.
-    static final Position LOG_BASE = new Position(1, 2);
+    private static final long BASE_INDEX = 2;
 
     private FoundedTables() {}
 
     /// Turns the content of the storage into the tables of the new cluster, durably.
-    static void adopt(Membership founding, Storage storage) {
-        var begin = storage.metadata().withAppliedIndex(LOG_BASE.index());
-        storage.rebase(begin, origin(founding, begin));
+    static void adopt(Membership founding, Storage storage) throws IOException {
+        var epoch = ClusterEpoch.of(founding.cluster());
+        var revision = skipRevisions(epoch, storage);
+        var begin = storage.metadata().withAppliedIndex(BASE_INDEX).withRevision(revision);
+        storage.rebase(begin,
+                new SnapshotHead(epoch.term(), founding.bootstrapEntry(), begin).encode());
         flush(storage);
+    }
+
+    /// Notes the gap, and returns the first revision of the new cluster.
+    private static Revision skipRevisions(ClusterEpoch epoch, Storage storage) throws IOException {
+        var machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
+        // With a revision, these tables would not get their first rules.
+        if (machine.isNew()) return Revision.NONE;
+        var gap = new RevisionGap(storage.revision(), epoch.revisionAfter(storage.revision()));
+        // Older rules have neither notes nor a history.
+        if (machine.version() >= RulesVersion.V5)
+            new EntryReplay(storage, machine).configure(gap::addTo);
+        // A watch that includes the first revision begins after the one before it.
+        return gap.resumed().next();
+    }
+
+    /// Returns the position after which the log of adopted tables begins.
+    static Position logBase(Storage storage) {
+        return SnapshotHead.decode(storage.origin()).position();
+    }
+
+    /// Returns the revision that adopted tables had in the old cluster; with rules that have no
+    /// notes, the present one.
+    static Revision keptRevision(Storage storage) {
+        var gaps = RevisionGap
+                .allIn(Catalog.read(storage.metadata().version(), storage::get).settings());
+        return gaps.isEmpty() ? storage.revision() : gaps.getLast().kept();
     }
 
     /// Puts the newest rules into effect, with which every new cluster begins.
@@ -30,10 +66,6 @@ final class FoundedTables {
         if (mark.version() < RulesVersion.NEWEST)
             storage.rebase(mark.withVersion(RulesVersion.NEWEST, System.currentTimeMillis()),
                     storage.origin());
-    }
-
-    private static Bytes origin(Membership founding, CommitMetadata begin) {
-        return new SnapshotHead(LOG_BASE.term(), founding.bootstrapEntry(), begin).encode();
     }
 
     private static void flush(Storage storage) {

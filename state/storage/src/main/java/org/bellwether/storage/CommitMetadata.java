@@ -38,6 +38,10 @@ public record CommitMetadata(long appliedIndex, Revision revision, int version,
         return withAppliedIndex(other.appliedIndex).equals(other);
     }
 
+    public CommitMetadata withRevision(Revision other) {
+        return new CommitMetadata(appliedIndex, other, version, stamp, checksum);
+    }
+
     public CommitMetadata withChecksum(TableChecksum other) {
         return new CommitMetadata(appliedIndex, revision, version, stamp, other);
     }

@@ -97,8 +97,8 @@ class BackupTest {
                     "--storage", "memory", "--dir", dir.resolve("s").toString()))) {
                 newcomer.awaitLine("serving");
                 assertEquals("v2", get(2, "k2"));
-                assertTrue(Typed.run(Exit.OK, "put", "k4", "v4", "--node", http(2))
-                        .contains("revision 4"));
+                var put = Typed.run(Exit.OK, "put", "k4", "v4", "--node", http(2));
+                assertTrue(put.matches("(?s).*revision [0-9]{11,}.*"), put);
             }
         }
     }

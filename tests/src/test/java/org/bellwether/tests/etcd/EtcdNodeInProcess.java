@@ -1,7 +1,13 @@
 package org.bellwether.tests.etcd;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.etcd.EtcdPort;
@@ -23,19 +29,42 @@ final class EtcdNodeInProcess implements AutoCloseable {
     private final Server server;
 
     EtcdNodeInProcess(Path dir) throws StartException {
-        int port = Ports.row(4);
+        this(dir, Ports.row(4));
+    }
+
+    /// @param port the first of four
+    EtcdNodeInProcess(Path dir, int port) throws StartException {
         address = new Address("127.0.0.1", port);
         resp = new Address("127.0.0.1", port + 1);
         http = new Address("127.0.0.1", port + 2);
         var config = new ServerConfig(dir, http, new Address("127.0.0.1", port + 3), false)
                 .withResp(resp, null, Consistency.LINEARIZABLE, null)
                 .withFrontEnd(EtcdPort.at(address, null, List.of()));
-        Bootstrap.createSingleNodeCluster(config, "n1", 1);
+        if (!Bootstrap.isNode(dir)) Bootstrap.createSingleNodeCluster(config, "n1", 1);
         server = Server.start(config, _ -> {
         });
         gateway = new Gateway(address);
         Await.until("the port to be announced",
                 () -> gateway.post("cluster/member/list", "").body().contains("clientURLs"));
+    }
+
+    /// Sends a request to the HTTP API.
+    ///
+    /// @param line    the method and the target
+    /// @param headers names and values
+    HttpResponse<String> ask(String line, String body, String... headers) {
+        var words = line.split(" ", 2);
+        var request = HttpRequest.newBuilder(URI.create("http://" + http + words[1]))
+                .method(words[0], HttpRequest.BodyPublishers.ofString(body));
+        return gateway.send(headers.length == 0 ? request : request.headers(headers),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    /// Returns the first text or number with this name in a successful JSON response.
+    static String field(HttpResponse<String> response, String name) {
+        var found = Pattern.compile('"' + name + "\":\"?([^\",}]+)").matcher(response.body());
+        assertTrue(response.statusCode() < 300 && found.find(), response::body);
+        return found.group(1);
     }
 
     Jedis redis() {

@@ -10,6 +10,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Token;
+import org.bellwether.node.config.ClusterEpoch;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Raft;
@@ -93,6 +94,7 @@ final class ReadsAfterWrite {
     /// Follows from the Log Matching Property: a log with a later entry of the write's term has the write too, and after
     /// the first entry of a later term there are no more of the write's term.
     private Fate fate(Raft core, Token write) {
+        if (isOfLostCluster(core, write)) return Fate.COMPACTED;
         long applied = storage.appliedIndex();
         // A snapshot was installed, and the core does not know it yet.
         if (applied < core.base().index() || applied > core.last().index()) return Fate.UNDECIDED;
@@ -102,6 +104,12 @@ final class ReadsAfterWrite {
             return core.termAt(write.index()) == write.term() ? Fate.APPLIED : Fate.LOST;
         if (core.base().term() == write.term()) return Fate.APPLIED;
         return core.base().term() < write.term() ? Fate.LOST : Fate.COMPACTED;
+    }
+
+    /// Only the log of a restored or recovered cluster begins at the term of its epoch.
+    private static boolean isOfLostCluster(Raft core, Token write) {
+        long first = ClusterEpoch.of(core.membership().cluster()).term();
+        return write.term() < first && first <= core.base().term();
     }
 
     void answerAll(Outcome outcome) {

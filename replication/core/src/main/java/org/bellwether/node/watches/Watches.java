@@ -26,6 +26,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.Histories;
 import org.bellwether.machine.keyspace.HistoryExtent;
 import org.bellwether.machine.keyspace.KeySelector;
+import org.bellwether.machine.keyspace.RevisionGap;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
@@ -197,10 +198,15 @@ public final class Watches {
         var oldest = Objects.requireNonNull(seen.completeAfter(watcher.range));
         var now = HistoryPosition.after(machine.revision());
         var after = watcher.after;
+        var skipped = after == null
+                ? null
+                : RevisionGap.refusalOf(after.revision(), machine.catalog().settings());
         if (after == null) {
             answer(watcher, new Result.Changes(List.of(), now));
         } else if (after.compareTo(HistoryPosition.after(oldest)) < 0) {
             answer(watcher, new Outcome.Refused(new Refusal.Compacted(oldest)));
+        } else if (skipped != null) {
+            answer(watcher, new Outcome.Refused(skipped));
         } else {
             var changes = history.read(watcher.range, after);
             if (!changes.events().isEmpty() || changes.through().compareTo(now) < 0)

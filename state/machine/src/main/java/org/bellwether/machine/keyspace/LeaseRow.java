@@ -5,6 +5,7 @@ import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Traits;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// A lease in the tables. Its time is not there: only the leader counts it.
@@ -19,6 +20,8 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
         int keyBytes) {
     /// An odd factor, which makes different IDs of different serial numbers.
     private static final long SCATTER = 0x9e3779b97f4a7c15L;
+    /// A millisecond counts as much as a million leases.
+    private static final int TIME_SHIFT = 20;
 
     /// Returns null if there is no such lease.
     public static @Nullable LeaseRow find(Keyspace keyspace, long id) {
@@ -34,9 +37,15 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
         return new FieldReader(keyspace.required(RowKeys.ofLeaseSlot(slot)).array()).i64();
     }
 
-    /// Returns a positive ID that is unused, and was not chosen before.
-    public static long newId(Keyspace keyspace) {
-        long id = (keyspace.catalog().side.lastSerial() + 1) * SCATTER & Long.MAX_VALUE;
+    /// Returns a positive ID that is unused, and was not chosen before. The leader's time is part of
+    /// it, because a restore sets the serial number back while clients keep their IDs.
+    public static long newId(ChangedKeyspace keyspace) {
+        long serial = keyspace.catalog().side.lastSerial() + 1;
+        // Released rules keep their IDs, unless the cluster was recovered.
+        boolean hasTime = keyspace.rulesVersion() >= RulesVersion.V7
+                || !RevisionGap.allIn(keyspace.catalog().settings()).isEmpty();
+        long millis = hasTime ? keyspace.now().clockMillis() : 0;
+        long id = ((millis << TIME_SHIFT) + serial) * SCATTER & Long.MAX_VALUE;
         while (id == Traits.NO_LEASE || find(keyspace, id) != null)
             id = id + 1 & Long.MAX_VALUE;
         return id;

@@ -24,6 +24,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.keyspace.RevisionGap;
 import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
@@ -177,7 +178,7 @@ public final class RangePage {
         if (at.compareTo(now) > 0) return new Refusal.NotYet(now);
         var oldest = keyspace.oldestRevisionOf(read.range());
         return isNewest(at) || oldest != null && at.compareTo(oldest) >= 0
-                ? null
+                ? RevisionGap.refusalOf(at, keyspace.catalog().settings())
                 : new Refusal.Compacted(oldest == null ? now : oldest);
     }
 
