@@ -195,6 +195,11 @@ public interface KeyValueStore {
         return HistoryState.FORBIDDEN;
     }
 
+    /// Returns whether a lease belongs to a user, as far as this node has applied the log.
+    default boolean isLeaseOf(long id, String user) {
+        return false;
+    }
+
     /// Returns figures about the keys; null if this store has none.
     default @Nullable KeyStatistics statistics() {
         return null;

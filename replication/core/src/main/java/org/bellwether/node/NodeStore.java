@@ -213,6 +213,14 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
                 HistoryState.FORBIDDEN);
     }
 
+    @Override
+    public boolean isLeaseOf(long id, String user) {
+        return fromCatalog(_ -> {
+            var lease = machine.lease(id);
+            return lease != null && lease.owner().equals(user);
+        }, false);
+    }
+
     public HistoryFigures historyFigures() {
         return fromCatalog(_ -> HistoryFigures.of(machine, context.now()), HistoryFigures.UNKNOWN);
     }

@@ -175,11 +175,9 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
 
     /// Performs a write that the client has the right for, within the limits for all clients.
     public final void perform(Command command, Duration timeout, Consumer<Outcome> done) {
-        var refusal = store().refusalOf(command);
-        if (refusal == null)
-            client.write(command, timeout, cancellable(guarded(done)));
-        else
-            done.accept(new Outcome.Refused(refusal));
+        var call = cancellable(guarded(done));
+        store().whenAllowed(command, timeout, guarded(left -> client.write(command, left, call)),
+                call);
     }
 
     /// Returns a caller whose write is dropped if this call ends before the write has left the node.

@@ -87,7 +87,29 @@ public final class UserStore implements KeyValueStore {
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
-        if (isRefused(refusalOf(command), reply)) return;
+        whenAllowed(command, timeout, left -> writeAndRecord(command, ack, left, reply), reply);
+    }
+
+    /// Checks all permissions for a write. That takes a while if it needs a [LeaseCheck].
+    ///
+    /// @param allowed gets the rest of the timeout
+    public void whenAllowed(Command command, Duration timeout, Consumer<Duration> allowed,
+            Consumer<? super Outcome> refused) {
+        if (isRefused(refusalOf(command), refused)) return;
+        var check = leaseCheckOf(command);
+        if (check == null)
+            allowed.accept(timeout);
+        else
+            check.run(timeout, allowed, refused);
+    }
+
+    /// Returns the check that a write needs beside [#refusalOf], or null.
+    public @Nullable LeaseCheck leaseCheckOf(Command command) {
+        return LeaseCheck.of(command, store, login);
+    }
+
+    private void writeAndRecord(Command command, Ack ack, Duration timeout,
+            Consumer<? super Outcome> reply) {
         var before = security.settings();
         if (!(command instanceof Command.Change change)
                 || before == null && !(change instanceof Command.SetSecurity)) {

@@ -46,11 +46,23 @@ public record Exchange(Object connection, UserStore store, ClientWrites writes, 
     public void write(Command asked, Ack ack, Duration timeout, Consumer<? super Outcome> done) {
         var command = headers().contains(IDEMPOTENCY_KEY) ? once(asked) : asked;
         var refusal = store.refusalOf(command);
-        if (refusal == null) {
-            writes.write(command, ack, timeout, done);
-        } else {
+        if (refusal != null) {
             done.accept(new Outcome.Refused(refusal));
+            return;
         }
+        var check = store.leaseCheckOf(command);
+        if (check == null) {
+            writes.write(command, ack, timeout, done);
+            return;
+        }
+        writes.hold();
+        check.run(timeout, left -> {
+            writes.write(command, ack, left, done);
+            writes.release();
+        }, refused -> {
+            done.accept(refused);
+            writes.release();
+        });
     }
 
     /// Each user has keys of its own, or one could read the outcomes of another.
