@@ -164,4 +164,17 @@ class MaxmemoryTest {
         FakeNode.await("evictions", () -> stored() < 110_000);
         assertEquals(70, client.present(70, "kept:#"));
     }
+
+    /// Redis 8.8 gives none of these the flag `denyoom`.
+    @Test
+    void movesAndExpiryTimesAreAcceptedAboveTheLimit() throws IOException {
+        client.send(List.of("SADD todo job", "HSET h f v", "SET large " + VALUE.repeat(20)));
+        limit(10_000, "noeviction");
+        assertTrue(String.valueOf(client.connection().say("SADD todo more")).startsWith("-OOM"));
+        for (var line : List.of("SMOVE todo done job", "RENAMENX done old", "MOVE old 1"))
+            assertEquals(1L, client.connection().say(line), line);
+        for (var line : List.of("HEXPIRE h 900", "HPEXPIRE h 800000", "HEXPIREAT h 9000000000",
+                "HPEXPIREAT h 8000000000000"))
+            assertEquals(List.of(1L), client.connection().say(line + " FIELDS 1 f"), line);
+    }
 }

@@ -88,8 +88,9 @@ final class AtomicWrite implements Draft {
         return hasGrown;
     }
 
-    private static boolean mayGrow(Command command) {
+    private boolean mayGrow(Command command) {
         if (command instanceof Command.InDatabase it) return mayGrow(it.command());
+        if (command instanceof Command.AnyCall call) return execution.isLimitedByMaxmemory(call);
         return !(command instanceof Command.Expire || command instanceof Command.Rename
                 || command.onlyRemoves());
     }

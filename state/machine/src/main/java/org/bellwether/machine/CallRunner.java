@@ -167,7 +167,7 @@ final class CallRunner {
     }
 
     /// Only a read can be unknown here: the node has checked each write before it entered the log.
-    private CallDefinition definitionOf(StoreCall call) {
+    CallDefinition definitionOf(StoreCall call) {
         try {
             return table.definitionOf(call);
         } catch (IllegalArgumentException unknown) {

@@ -138,6 +138,10 @@ public final class CommandExecutor {
                 : null;
     }
 
+    boolean isLimitedByMaxmemory(Command.AnyCall call) {
+        return calls.definitionOf(call.storeCall()).isLimitedByMaxmemory();
+    }
+
     /// Returns the refusal of a reply above [Limits#ANSWER_BYTES_MAX].
     public static Refusal tooLong(long replyBytes) {
         return KeyReader.tooLong(replyBytes);

@@ -20,6 +20,11 @@ public interface CallDefinition extends RedisSignature {
     /// Returns what the leader needs to estimate the work before it appends the call.
     CallCost cost(StoreCall call);
 
+    /// Whether the command is refused while the data exceeds `maxmemory`.
+    default boolean isLimitedByMaxmemory() {
+        return !onlyRemoves();
+    }
+
     /// Returns the type whose elements the command [waits][#waitForm] for.
     ValueType awaitedType();
 

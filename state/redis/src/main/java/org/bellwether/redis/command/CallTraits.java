@@ -28,4 +28,5 @@ final class CallTraits {
     ValueType awaitedType = ValueType.LIST;
     UnaryOperator<Arguments> withoutWait = UnaryOperator.identity();
     boolean takesPayload;
+    boolean addsData;
 }

@@ -118,6 +118,12 @@ public final class DefinitionBuilder extends SpecBuilder<DefinitionBuilder> {
         return this;
     }
 
+    /// For a call that needs space on the disk, although it lacks [CommandFlag#DENYOOM].
+    public DefinitionBuilder addsData() {
+        traits.addsData = true;
+        return this;
+    }
+
     /// For a call that stores something else than its arguments, or a result made of its other keys.
     public DefinitionBuilder grows(Function<Arguments, Growth> growth) {
         traits.growth = growth;

@@ -40,12 +40,16 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
         var keys = spec.keys();
         this.name = spec.name().toUpperCase(Locale.ROOT).replace('|', '_');
         this.writes = spec.is(CommandFlag.WRITE);
-        this.onlyRemoves = writes && !spec.is(CommandFlag.DENYOOM)
+        this.onlyRemoves = writes && !addsData()
                 && keys.stream().noneMatch(key -> key.flags().contains(KeyFlag.INSERT));
         this.stores = writes && keys.stream().anyMatch(KeySpec::isReadOnly)
                 && !keys.stream().allMatch(KeySpec::isReadOnly);
         this.hasOnlyFirstKey = keys.size() == 1 && keys.getFirst().isFixed()
                 && keys.getFirst().first() == 1 && keys.getFirst().last() == 0;
+    }
+
+    private boolean addsData() {
+        return spec.is(CommandFlag.DENYOOM) || traits.addsData;
     }
 
     // For a front end.
@@ -136,6 +140,11 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     }
 
     @Override
+    public boolean isLimitedByMaxmemory() {
+        return spec.is(CommandFlag.DENYOOM);
+    }
+
+    @Override
     public CallCost cost(StoreCall call) {
         var arguments = named(call.arguments());
         return new CallCost(traits.isBounded.test(arguments), traits.multiplies.test(arguments),
@@ -145,7 +154,7 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     private Growth growth(CallArguments arguments) {
         if (traits.growth != null) return traits.growth.apply(arguments);
         if (stores) return Growth.ofResult(keyUse(arguments.allBytes()));
-        return spec.is(CommandFlag.DENYOOM)
+        return addsData()
                 ? new Growth.Adds(keys(arguments.allBytes()), arguments.bytesAfterName())
                 : Growth.NONE;
     }

@@ -78,19 +78,19 @@ public final class FieldExpiryCommands {
 
     public static List<CommandDefinition> definitions() {
         return List.of(
-                HASH.command("hexpire", -6, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                HASH.command("hexpire", -6, WRITE, FAST).key(RW, UPDATE).addsData()
                         .linearIn("fields given").bounded()
                         .handledBy(RulesVersion.V4, call -> expire(call, TimeForm.EX))
                         .since("7.4.0", "Lets fields expire after some seconds."),
-                HASH.command("hpexpire", -6, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                HASH.command("hpexpire", -6, WRITE, FAST).key(RW, UPDATE).addsData()
                         .linearIn("fields given").bounded()
                         .handledBy(RulesVersion.V4, call -> expire(call, TimeForm.PX))
                         .since("7.4.0", "Lets fields expire after some milliseconds."),
-                HASH.command("hexpireat", -6, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                HASH.command("hexpireat", -6, WRITE, FAST).key(RW, UPDATE).addsData()
                         .linearIn("fields given").bounded()
                         .handledBy(RulesVersion.V4, call -> expire(call, TimeForm.EXAT))
                         .since("7.4.0", "Lets fields expire at a Unix time in seconds."),
-                HASH.command("hpexpireat", -6, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                HASH.command("hpexpireat", -6, WRITE, FAST).key(RW, UPDATE).addsData()
                         .linearIn("fields given").bounded()
                         .handledBy(RulesVersion.V4, call -> expire(call, TimeForm.PXAT))
                         .since("7.4.0", "Lets fields expire at a Unix time in milliseconds."),
