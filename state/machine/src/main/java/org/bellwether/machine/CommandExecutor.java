@@ -362,9 +362,21 @@ public final class CommandExecutor {
             case EditResult.InPieces change -> editInPieces(database, edit, change);
             case EditResult.Made(var patch, var result) -> applied(result, keys.apply(
                     new Mutation.Edit(new Location(database, key), kindOf(edit.how()), patch)));
-            case EditResult.Unchanged(var result) -> reader.applied(result);
+            case EditResult.Unchanged(var result) ->
+                edit.how() instanceof Amendment.Append && version >= RulesVersion.V7
+                        ? appendNothing(database, key, result)
+                        : reader.applied(result);
             case EditResult.Refused(var why) -> new Outcome.Refused(why);
         };
+    }
+
+    /// As in Redis, this is a write, so it aborts the transactions that watch the key.
+    private Outcome appendNothing(int database, Bytes key, Result result) {
+        return calls.write(keyspace, database, "append", 1, scope -> {
+            StringValue.findOrCreate(scope, key).markChanged();
+            scope.keys().announce(key, "append");
+            return result;
+        });
     }
 
     private static Kind kindOf(Amendment how) {
@@ -406,7 +418,9 @@ public final class CommandExecutor {
         boolean done = isConditionMet(expire.when(), now.expiryOf(current.expires()),
                 now.expiryOf(end))
                 && !(stays && end == Versioned.NEVER);
-        boolean changed = done && end != current.expires()
+        boolean isWrite = end != current.expires()
+                || version >= RulesVersion.V7 && !(expire.expiry() instanceof Expiry.Keep);
+        boolean changed = done && isWrite
                 && keys.apply(new Mutation.Expire(new Location(database, key), end));
         return applied(expire.givesBack()
                 ? new Result.Before(shown(current, returnsLong))

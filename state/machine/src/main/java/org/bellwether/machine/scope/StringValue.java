@@ -98,6 +98,14 @@ public final class StringValue {
         System.arraycopy(bytes, 0, row, (int) offset, bytes.length);
     }
 
+    /// See [StoredCollection#markChanged].
+    public void markChanged() {
+        if (pieces == null)
+            copyRow(row.length);
+        else
+            pieces.markChanged();
+    }
+
     /// Appends zeros if the string is shorter than this. In a long string they take no space.
     ///
     /// @throws RefusalException if the length exceeds [Limits#STRING_BYTES_MAX]
