@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Behaviour of Redis 7.4 and later that no differential test reaches.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -202,5 +204,43 @@ class NewestRulesTest {
         assertEquals(List.of("inside", "upper"), ((List<?>) client
                 .say("GEOSEARCH places BYPOLYGON 6 0 0 4 0 4 2 2 2 2 4 0 4")).stream().sorted()
                 .toList());
+    }
+
+    /// A client touches a key in this way to abort the transactions of others.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SET touched v                 | 'APPEND touched '
+            SETRANGE touched 2000000 v    | 'APPEND touched '
+            SET touched v EXAT 9000000000 | EXPIREAT touched 9000000000
+            SET touched v EXAT 9000000000 | GETEX touched EXAT 9000000000
+            SET touched v                 | SET touched v
+            SET touched v                 | SETRANGE touched 0 v
+            SET touched 1                 | INCRBY touched 0
+            HSET touched f v              | HSET touched f v
+            HSET touched f 1              | HINCRBY touched f 0
+            RPUSH touched v               | LSET touched 0 v
+            RPUSH touched v               | LTRIM touched 0 -1
+            RPUSH touched v               | RPOPLPUSH touched touched
+            """)
+    void aWriteThatLeavesItsKeyAsItWasAbortsATransaction(String creation, String write)
+            throws IOException {
+        client.say("DEL touched");
+        for (var line : List.of(creation, "WATCH touched", write, "MULTI", "DEL touched"))
+            client.say(line);
+        client.say("EXEC");
+        assertEquals(1L, client.say("DEL touched"));
+    }
+
+    /// A consumer reads them once after its restart, and then only new ones.
+    @Test
+    void aConsumerGetsAllItsPendingEntries() throws IOException {
+        client.say("XGROUP CREATE backlog g 0 MKSTREAM");
+        client.eval("""
+                for i = 1, 300 do
+                  redis.call('xadd', 'backlog', '*', 'f', string.rep('v', 10000))
+                  redis.call('xreadgroup', 'group', 'g', 'c', 'streams', 'backlog', '>')
+                end""");
+        var streams = (List<?>) client.say("XREADGROUP GROUP g c STREAMS backlog 0");
+        assertEquals(300, ((List<?>) ((List<?>) streams.getFirst()).getLast()).size());
     }
 }

@@ -263,7 +263,8 @@ final class StreamReading {
         call.reply().integer(earlier == null ? 0 : earlier.count());
     }
 
-    /// Delivers the consumer's pending entries.
+    /// Delivers the consumer's pending entries. It would take a short reply for the last one, and
+    /// never process the rest.
     private void deliverAgain(ConsumerGroup group, Source source) {
         var consumer = group.consumer(call.raw(groupAt + 1));
         var pending = consumer == null ? null : group.firstDelivery(consumer, source.after.next());
@@ -280,7 +281,7 @@ final class StreamReading {
                         pending.nextCount()));
                 hasDelivered = true;
             }
-            if (++count == countMax || hasDeliveredEnough(call)) break;
+            if (++count == countMax || !call.isV5OrLater() && hasDeliveredEnough(call)) break;
             pending = group.firstDelivery(consumer, id.next());
         }
         call.reply().insertArray(mark, count);
