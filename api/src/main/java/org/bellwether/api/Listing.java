@@ -34,6 +34,13 @@ public interface Listing extends AutoCloseable {
                 new Outcome.Overloaded(Outcome.Busy.NOT_READY, "this listing reads no ranges"));
     }
 
+    /// Reads keys of all types, in any database, from the moment of this listing.
+    ///
+    /// @param reply called on the event loop, as for [KeyValueStore#read]
+    default void scan(Read.ScanDatabase scan, Duration timeout, Consumer<? super Outcome> reply) {
+        reply.accept(new Outcome.Overloaded(Outcome.Busy.NOT_READY, "this listing has no scans"));
+    }
+
     /// Whether this listing can still be read.
     boolean isOpen();
 

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class MemoryView implements View {
     /// Scans with different prefixes can take turns.
     private static final int SORTED_MAX = 4;
+    /// So many rows are sorted in about a millisecond.
+    private static final int QUICKLY_SORTED_ROWS = 10_000;
 
     /// See [MemoryRows.Frozen#releaser].
     final Runnable release;
@@ -63,6 +65,11 @@ final class MemoryView implements View {
         } finally {
             isRead = false;
         }
+    }
+
+    @Override
+    public boolean hasSlowFirstScan() {
+        return metadata().keys() > QUICKLY_SORTED_ROWS;
     }
 
     @Override

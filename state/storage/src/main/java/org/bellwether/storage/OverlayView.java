@@ -30,6 +30,11 @@ public record OverlayView(@Nullable View below, NavigableMap<Bytes, @Nullable Ve
     }
 
     @Override
+    public boolean hasSlowFirstScan() {
+        return below != null && below.hasSlowFirstScan();
+    }
+
+    @Override
     public void scanBack(KeyRange range, Visitor visitor) {
         var to = range.to();
         var merge = new Merge(range,

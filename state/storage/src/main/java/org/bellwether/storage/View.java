@@ -37,6 +37,11 @@ public interface View extends AppliedState, AutoCloseable {
         return isBehind[0] ? null : next;
     }
 
+    /// Whether the first scan takes much longer than later ones, because it sorts many rows.
+    default boolean hasSlowFirstScan() {
+        return false;
+    }
+
     /// Passes the rows of a range to a visitor in descending order, until the visitor returns false.
     void scanBack(KeyRange range, Visitor visitor);
 

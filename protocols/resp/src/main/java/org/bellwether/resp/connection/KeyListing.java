@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.protocol.RespWriter;
@@ -17,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Lists or counts all keys that meet a condition, among those that the client may read. It reads and encodes one page of keys per turn of the event loop, so that other
 /// requests are not delayed.
+///
+/// All pages show one moment, or else a key that is renamed meanwhile would be missed or listed
+/// twice. A [Listing] ensures that. A node has only few of them, so this opens one, and starts
+/// again, only after a write between two pages.
 public final class KeyListing implements Consumer<Outcome> {
     private final RespRequest request;
     private final Bytes prefix;
@@ -27,6 +34,10 @@ public final class KeyListing implements Consumer<Outcome> {
     private final List<Result> encodedPages = new ArrayList<>();
     private long count;
     private long bytes;
+    private long reservedBytes;
+    /// Null before the first page.
+    private @Nullable Revision revision;
+    private @Nullable Listing listing;
 
     private KeyListing(RespRequest request, Bytes prefix, Predicate<byte[]> condition,
             int countMax, boolean countsOnly) {
@@ -56,33 +67,73 @@ public final class KeyListing implements Consumer<Outcome> {
     }
 
     private void readPage(@Nullable Bytes after) {
-        ReadablePage.read(request, new Read.Scan(prefix, after, Limits.SCAN_KEYS_MAX), this);
+        ReadablePage.read(request, this::scan, new Read.Scan(prefix, after, Limits.SCAN_KEYS_MAX),
+                this);
+    }
+
+    private void scan(Read.ScanDatabase scan, Consumer<? super Outcome> done) {
+        if (listing != null) {
+            listing.scan(scan, RespRequest.TIMEOUT, done);
+            return;
+        }
+        request.readUnchecked(scan, outcome -> {
+            var at = outcome instanceof Outcome.Applied applied ? applied.at() : null;
+            if (revision == null) revision = at;
+            if (at == null || at.equals(revision))
+                done.accept(outcome);
+            else
+                startAgainInListing();
+        });
+    }
+
+    /// The pages so far have shown that this node is up to date.
+    private void startAgainInListing() {
+        encodedPages.clear();
+        count = 0;
+        bytes = 0;
+        request.session().server().store().list(prefix, Consistency.LOCAL, RespRequest.TIMEOUT,
+                opened -> {
+                    listing = opened;
+                    readPage(null);
+                }, this::finish);
     }
 
     @Override
     public void accept(Outcome outcome) {
         if (!(outcome instanceof Outcome.Applied(Result.TypedPage(var keys, var _), var at))) {
-            request.accept(outcome);
+            finish(outcome);
             return;
         }
-        long reserved = bytes;
+        long bytesBefore = bytes;
         for (var key : keys) {
             if (count == countMax) break;
             if (condition.test(key.array())) add(key);
         }
-        if (bytes > reserved) encodedPages.add(new Result.Output(Bytes.wrap(page.takeBytes())));
+        if (bytes > bytesBefore) encodedPages.add(new Result.Output(Bytes.wrap(page.takeBytes())));
         if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
-            request.accept(new Outcome.Refused(new Refusal.OverLimit("reply", bytes,
+            finish(new Outcome.Refused(new Refusal.OverLimit("reply", bytes,
                     Limits.RESP_REPLY_BYTES_MAX, "bytes of memory")));
-        } else if (!request.reserve(bytes - reserved)) {
-            request.accept(request.outOfMemory());
+        } else if (!reserve()) {
+            finish(request.outOfMemory());
         } else if (keys.size() < Limits.SCAN_KEYS_MAX || count == countMax
                 || !request.isWanted()) {
-            request.accept(new Outcome.Applied(
+            finish(new Outcome.Applied(
                     countsOnly ? new Result.Amount(count) : new Result.Batch(encodedPages), at));
         } else {
-            request.session().server().loop().execute(() -> readPage(keys.getLast()));
+            // At once, because another listing could take the place of an idle one.
+            readPage(keys.getLast());
         }
+    }
+
+    private boolean reserve() {
+        long more = Math.max(0, bytes - reservedBytes);
+        reservedBytes += more;
+        return request.reserve(more);
+    }
+
+    private void finish(Outcome outcome) {
+        if (listing != null) listing.close();
+        request.accept(outcome);
     }
 
     private void add(Bytes key) {

@@ -11,10 +11,19 @@ import org.bellwether.frontend.security.Right;
 /// so neither the page nor its cursor depends on other keys.
 public final class ReadablePage implements Consumer<Outcome> {
     private final RespRequest request;
+    private final PageSource source;
     private final ReadableKeys keys;
     private final Consumer<? super Outcome> done;
 
-    private ReadablePage(RespRequest request, Read.Scan scan, Consumer<? super Outcome> done) {
+    /// Reads pages of the store, without a check of permissions.
+    @FunctionalInterface
+    interface PageSource {
+        void read(Read.ScanDatabase scan, Consumer<? super Outcome> done);
+    }
+
+    private ReadablePage(RespRequest request, PageSource source, Read.Scan scan,
+            Consumer<? super Outcome> done) {
+        this.source = source;
         this.request = request;
         this.keys = new ReadableKeys(request.session().access(), scan);
         this.done = done;
@@ -22,10 +31,15 @@ public final class ReadablePage implements Consumer<Outcome> {
 
     /// @param done gets a [Result.TypedPage], or the outcome of a read that has failed
     public static void read(RespRequest request, Read.Scan scan, Consumer<? super Outcome> done) {
+        read(request, request::readUnchecked, scan, done);
+    }
+
+    static void read(RespRequest request, PageSource source, Read.Scan scan,
+            Consumer<? super Outcome> done) {
         if (request.session().access().allowsAll(Right.READ, scan.prefix())) {
-            request.read(new Read.ScanDatabase(request.session().database(), scan), done);
+            source.read(new Read.ScanDatabase(request.session().database(), scan), done);
         } else {
-            new ReadablePage(request, scan, done).readOn(Revision.NONE);
+            new ReadablePage(request, source, scan, done).readOn(Revision.NONE);
         }
     }
 
@@ -34,7 +48,7 @@ public final class ReadablePage implements Consumer<Outcome> {
         if (scan == null)
             done.accept(new Outcome.Applied(keys.page(), at));
         else
-            request.readUnchecked(new Read.ScanDatabase(request.session().database(), scan), this);
+            source.read(new Read.ScanDatabase(request.session().database(), scan), this);
     }
 
     @Override

@@ -1,11 +1,14 @@
 package org.bellwether.node.state;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
@@ -15,15 +18,17 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
 import org.jspecify.annotations.Nullable;
 
-/// Reads pages of keys, in order, in the background. Tables in memory are not sorted, and the first
-/// page of a view sorts all its keys. So a scan continues in the same view for as long as that
-/// exists, and a new scan creates a new view that all then share. If the view changed in between,
-/// the scan still finds its place by the last key.
+/// Reads pages of keys, in order, in the background. Each page comes from a new view: its scan may
+/// have begun on another node, and an older view would lack keys that existed by then.
+///
+/// Large tables in memory cannot afford that, because the first page of a view sorts all its keys.
+/// There, a page that continues one of this node comes from the latest view, which all scans share.
 final class KeyScans {
     /// An open view keeps all rows that have changed since.
     private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long AGE_NANOS = Duration.ofSeconds(60).toNanos();
     private static final int WAITING_MAX = 64;
+    private static final int PAGE_ENDS_MAX = 1_024;
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.NOT_READY,
             "this node has not read the keys in time");
 
@@ -31,6 +36,8 @@ final class KeyScans {
     private final BackgroundThread background;
     private final Loop loop;
     private @Nullable Shared sharedView;
+    /// The hashes of the last keys of recent pages that no scan has continued, with their numbers.
+    private final SequencedMap<Integer, Integer> pageEnds = new LinkedHashMap<>();
     private final Set<PendingRead> waiting = new LinkedHashSet<>();
     /// Scans in the background, including those whose caller has timed out.
     private int reading;
@@ -61,25 +68,28 @@ final class KeyScans {
     }
 
     void read(Read.Scan scan, PendingRead read) {
-        read(scan.after() == null, view -> view.page(scan), read);
+        read(scan.after(), view -> view.page(scan), read);
     }
 
     void read(Read.ScanDatabase scan, PendingRead read) {
-        read(scan.scan().after() == null, view -> view.page(scan), read);
+        read(scan.scan().after(), view -> view.page(scan), read);
     }
 
-    private void read(boolean isFirstPage, Function<KeyView, Result> pages, PendingRead read) {
+    private void read(@Nullable Bytes after, Function<KeyView, Result> pages, PendingRead read) {
         if (reading == WAITING_MAX) {
             read.answer(new Outcome.Overloaded(Busy.FULL, reading + " scans are waiting"));
             return;
         }
         waiting.add(read);
-        var from = isFirstPage || sharedView == null ? newView() : sharedView;
+        var from = viewFor(after);
         from.usedNanos = loop.nanoTime();
         from.readers++;
         reading++;
         background.read(() -> pages.apply(from.view), page -> {
             done(from);
+            noteEnd(page instanceof Result.TypedPage typed
+                    ? typed.keys()
+                    : ((Result.Page) page).keys());
             answer(read, new Outcome.Applied(page, from.view.rows().revision()));
         }, why -> {
             done(from);
@@ -91,9 +101,29 @@ final class KeyScans {
         if (waiting.remove(read)) read.answer(outcome);
     }
 
+    private void noteEnd(List<Bytes> page) {
+        if (!page.isEmpty()) pageEnds.merge(page.getLast().hashCode(), 1, Integer::sum);
+        if (pageEnds.size() > PAGE_ENDS_MAX) pageEnds.pollFirstEntry();
+    }
+
+    private Shared viewFor(@Nullable Bytes after) {
+        if (after == null || !pageEnds.containsKey(after.hashCode())) return newView();
+        pageEnds.computeIfPresent(after.hashCode(), (_, pages) -> pages == 1 ? null : pages - 1);
+        return sharedView != null && sharedView.view.rows().hasSlowFirstScan()
+                ? sharedView
+                : newView();
+    }
+
+    /// Keeps the latest view, with its sorted keys, if no entry was applied since.
     private Shared newView() {
+        var view = views.get();
+        if (sharedView != null
+                && sharedView.view.rows().appliedIndex() == view.rows().appliedIndex()) {
+            view.close();
+            return sharedView;
+        }
         dropView();
-        var made = new Shared(views.get(), loop.nanoTime());
+        var made = new Shared(view, loop.nanoTime());
         sharedView = made;
         return made;
     }

@@ -20,6 +20,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
+import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
@@ -173,6 +174,28 @@ final class Listings {
         public <T> void read(RangeRead read, Duration timeout,
                 Function<Result.Range, ? extends T> render, Consumer<? super T> done,
                 Consumer<? super Outcome> failed) {
+            var within = read.of(read.range().intersect(KeyRange.withPrefix(prefix)));
+            readPage(timeout, failed, () -> {
+                var outcome = RangePage.of(view.rows(), within);
+                if (!(outcome instanceof Outcome.Applied(Result.Range range, var _)))
+                    return () -> failed.accept(outcome);
+                T rendered = render.apply(range);
+                return () -> done.accept(rendered);
+            });
+        }
+
+        @Override
+        public void scan(Read.ScanDatabase scan, Duration timeout,
+                Consumer<? super Outcome> reply) {
+            readPage(timeout, reply, () -> {
+                var page = new Outcome.Applied(view.page(scan), revision());
+                return () -> reply.accept(page);
+            });
+        }
+
+        /// @param task runs in the background, and returns what answers the caller on the loop
+        private void readPage(Duration timeout, Consumer<? super Outcome> failed,
+                Supplier<Runnable> task) {
             if (closed) {
                 failed.accept(notReady("the listing has ended"));
                 return;
@@ -186,14 +209,7 @@ final class Listings {
             waiting.add(page);
             reading++;
             pages++;
-            var within = read.of(read.range().intersect(KeyRange.withPrefix(prefix)));
-            background.<Runnable>read(() -> {
-                var outcome = RangePage.of(view.rows(), within);
-                if (!(outcome instanceof Outcome.Applied(Result.Range range, var _)))
-                    return () -> failed.accept(outcome);
-                T rendered = render.apply(range);
-                return () -> done.accept(rendered);
-            }, answer -> {
+            background.read(task::get, answer -> {
                 pageEnded();
                 if (waiting.remove(page)) answer.run();
                 openWaiting();
