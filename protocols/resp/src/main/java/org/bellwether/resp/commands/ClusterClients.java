@@ -81,11 +81,20 @@ public final class ClusterClients {
     private void ask(Session session, Arguments arguments, Consumer<RespRequest.Reply> done) {
         var question = questionOf(session, arguments);
         var own = perform(question);
-        node.questions().ask(question.encode(), others -> done.accept(out -> {
+        Consumer<List<Bytes>> finish = others -> done.accept(out -> {
             reply(question, Stream.concat(Stream.of(own), others.stream()).toList(), out);
             // No line may come before the reply.
             if (question.name().equals("monitor")) node.monitors().add(session.connection());
-        }));
+        });
+        node.questions().ask(question.encode(),
+                others -> whenInEffect(question, () -> finish.accept(others)));
+    }
+
+    private void whenInEffect(Question question, Runnable task) {
+        if (question.name().equals("pause"))
+            node.pause().afterStartedWrites(task);
+        else
+            task.run();
     }
 
     private void tell(Question question) {
@@ -126,10 +135,11 @@ public final class ClusterClients {
     }
 
     /// Answers the question of another node.
-    public Bytes answer(NodeId from, Bytes encoded) {
+    public void answer(NodeId from, Bytes encoded, Consumer<Bytes> answer) {
         var question = Question.decode(encoded);
         if (question.name().equals("monitor")) node.monitors().renew(from);
-        return perform(question);
+        var own = perform(question);
+        whenInEffect(question, () -> answer.accept(own));
     }
 
     /// Called every second.

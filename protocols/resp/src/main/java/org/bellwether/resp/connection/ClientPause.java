@@ -1,26 +1,28 @@
 package org.bellwether.resp.connection;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.bellwether.redis.command.CommandFlag;
 import org.jspecify.annotations.Nullable;
 
 /// The state of `CLIENT PAUSE` on this node. Requests that it holds back stay in their connections.
 public final class ClientPause {
     private static final Set<String> PUBLISHING = Set.of("publish", "spublish");
+    private static final long CHECK_MILLIS = 10;
 
     private final ScheduledExecutorService loop;
-    private final Runnable resume;
+    private final Supplier<List<RespConnection>> connections;
     /// Null unless clients are paused.
     private @Nullable ScheduledFuture<?> end;
     private boolean holdsReads;
 
-    /// @param resume lets all connections start their requests
-    ClientPause(ScheduledExecutorService loop, Runnable resume) {
+    ClientPause(ScheduledExecutorService loop, Supplier<List<RespConnection>> connections) {
         this.loop = loop;
-        this.resume = resume;
+        this.connections = connections;
     }
 
     /// As in Redis, a second pause keeps the later end and the stricter mode.
@@ -31,12 +33,23 @@ public final class ClientPause {
         end = loop.schedule(this::end, millis, TimeUnit.MILLISECONDS);
     }
 
+    /// Runs a task once the writes from before the pause have their outcomes, or the pause ends. A
+    /// copy of the data that is made earlier would lack writes that are acknowledged afterwards.
+    public void afterStartedWrites(Runnable task) {
+        if (isActive() && connections.get().stream().anyMatch(RespConnection::isWriting)) {
+            var _ = loop.schedule(() -> afterStartedWrites(task), CHECK_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        } else {
+            task.run();
+        }
+    }
+
     public void end() {
         if (end == null) return;
         end.cancel(false);
         end = null;
         holdsReads = false;
-        resume.run();
+        connections.get().forEach(RespConnection::activate);
     }
 
     boolean isActive() {

@@ -123,6 +123,12 @@ final class PendingRequests {
         return scripts;
     }
 
+    /// Whether a started write has no outcome yet. Blocking commands do not count.
+    boolean isWriting() {
+        return started.stream().anyMatch(each -> (each.runsAsWrite() || each.isExec())
+                && !each.blocks() && !each.isAnswered());
+    }
+
     boolean isIdle() {
         return started.isEmpty();
     }

@@ -488,6 +488,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         blocking.onRetired();
     }
 
+    boolean isWriting() {
+        return pending.isWriting();
+    }
+
     boolean hasRequests() {
         return !pending.isEmpty();
     }

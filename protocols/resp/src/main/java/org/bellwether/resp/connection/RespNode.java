@@ -75,7 +75,7 @@ public final class RespNode {
         this.subscriptions = new ClusterSubscriptions(notices, loop,
                 MemoryBudget.ofProcess().remoteSubscriptionBytes());
         this.monitors = new Monitors(notices, loop);
-        this.pause = new ClientPause(loop, () -> connections().forEach(RespConnection::activate));
+        this.pause = new ClientPause(loop, this::connections);
     }
 
     /// Called when the node takes part, before its ports open.

@@ -11,7 +11,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
@@ -26,7 +25,13 @@ public final class NodeQueries {
     private final Map<Long, Round> rounds = new HashMap<>();
     /// Random, so that an answer to an earlier process of this node fits no question.
     private long lastId = ThreadLocalRandom.current().nextLong();
-    private BiFunction<NodeId, Bytes, Bytes> answerer = (_, _) -> Bytes.EMPTY;
+    private Answerer answerer = (_, _, answer) -> answer.accept(Bytes.EMPTY);
+
+    /// Answers a question of another node, now or later.
+    @FunctionalInterface
+    public interface Answerer {
+        void answer(NodeId from, Bytes question, Consumer<Bytes> answer);
+    }
 
     private record Round(Set<NodeId> awaited, List<Bytes> answers, Consumer<List<Bytes>> done,
             ScheduledFuture<?> timer) {}
@@ -34,13 +39,12 @@ public final class NodeQueries {
     public NodeQueries(NodeNotices notices, ScheduledExecutorService loop) {
         this.notices = notices;
         this.loop = loop;
-        notices.on(Topic.QUESTION, (from, in) -> notices.send(from,
-                Topic.ANSWER.begin().i64(in.i64()).bytes(answerer.apply(from, in.bytes()))));
+        notices.on(Topic.QUESTION, (from, in) -> onQuestion(from, in.i64(), in.bytes()));
         notices.on(Topic.ANSWER, (from, in) -> onAnswer(from, in.i64(), in.bytes()));
     }
 
     /// Sets what answers the questions of other nodes.
-    public void answerWith(BiFunction<NodeId, Bytes, Bytes> newAnswerer) {
+    public void answerWith(Answerer newAnswerer) {
         answerer = newAnswerer;
     }
 
@@ -59,6 +63,11 @@ public final class NodeQueries {
         }
         rounds.put(id, new Round(awaited, new ArrayList<>(), done,
                 loop.schedule(() -> end(id), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
+    }
+
+    private void onQuestion(NodeId from, long id, Bytes question) {
+        answerer.answer(from, question,
+                answer -> notices.send(from, Topic.ANSWER.begin().i64(id).bytes(answer)));
     }
 
     private void onAnswer(NodeId from, long id, Bytes answer) {
