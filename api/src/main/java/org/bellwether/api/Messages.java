@@ -7,7 +7,7 @@ package org.bellwether.api;
 /// *Threads.* As in [KeyValueStore]: everything is called on the node's event loop.
 /// *Durability.* None: messages are not stored and do not pass through the log. A subscriber gets each message at
 /// most once. Messages from one node arrive in order. They are dropped on the way to a node for which more than
-/// [Limits#peerMessagesBytesMax] are waiting.
+/// [Limits#peerMessagesBytesMax] are waiting, and its listeners are [told][Listener#lost].
 public interface Messages {
     /// Passes a message to the listeners on this node, and sends it to all other nodes.
     ///
@@ -22,6 +22,24 @@ public interface Messages {
     interface Listener {
         /// A message was published on any node.
         void published(Bytes channel, Bytes message);
+
+        /// This node has applied a log entry with a message.
+        default void logged(Bytes channel, Bytes message) {
+            published(channel, message);
+        }
+
+        /// This node has missed messages, or log entries. Called before any later message.
+        default void lost() {}
+    }
+
+    /// Lets the messages that this node publishes from now on follow those of the programs that it
+    /// has answered so far, which travel in the log.
+    default void publishAfterLog() {}
+
+    /// Whether other nodes may have delivered [logged][Listener#logged] messages a while ago that
+    /// this node has not: after its start, during a failover, or when it lags.
+    default boolean isBehindLog() {
+        return false;
     }
 
     /// Returns the links for notices to the other nodes.

@@ -104,6 +104,7 @@ public final class RespServer implements FrontEnd {
             boolean forCluster = state.config().cluster();
             var leader = ReplicationView.leader(node, forCluster);
             if (leader != null) state.setLastLeader(leader.id());
+            state.channels().checkCaughtUp();
             state.trackedKeys().checkFreshness(node, Limits.RESP_COPIES_PATIENCE);
             // Redis Cluster clients learn of a new leader from the reply to their next request.
             if (forCluster) return;

@@ -313,7 +313,7 @@ class ChannelsTest {
     /// Because every message is compared with every pattern.
     @Test
     void patternsOfAllClientsHaveALimit() {
-        var channels = new Channels();
+        var channels = new Channels(() -> false);
         var one = new Nobody();
         var other = new Nobody();
         var longest = Bytes.utf8("?".repeat(Glob.TOKENS_MAX));
@@ -355,7 +355,7 @@ class ChannelsTest {
     /// Messages are delivered while the node applies entries, so an error must not reach the node.
     @Test
     void failingSubscriberDoesNotAffectOthers() {
-        var channels = new Channels();
+        var channels = new Channels(() -> false);
         var heard = new ArrayList<String>();
         for (var name : List.of("first", "broken", "last")) {
             var subscriber = new Channels.Subscriber() {

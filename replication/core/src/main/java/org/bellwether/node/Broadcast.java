@@ -1,7 +1,8 @@
 package org.bellwether.node;
 
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
@@ -12,33 +13,50 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeLinks;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
+import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.PeerMessage.Published;
+import org.bellwether.transport.PeerMessage.PublishedCount;
 import org.bellwether.transport.Transport;
+import org.jspecify.annotations.Nullable;
 
 /// Sends messages that clients publish on this node to all other nodes, and delivers those of all
 /// nodes to the listeners here. It also carries the notices of front ends.
+///
+/// A link can lose messages, whereas a subscriber of Redis misses none while it is connected. So
+/// each message has a number, and each heartbeat repeats the last one. A node that finds a gap
+/// tells its listeners.
 final class Broadcast implements NodeLinks {
     private final NodeId self;
     private final Limits limits;
     private final NodeContext context;
     private final Transport transport;
     private final Machine machine;
-    private final List<Messages.Listener> listeners = new ArrayList<>();
+    private final Platform platform;
+    private final MessageDelivery delivery;
+    private final Map<NodeId, PublishedCount> heard = new HashMap<>();
+    /// Null until this process has published a message with a number.
+    private @Nullable PublishedCount sent;
+    private long answeredIndex;
+    private long answeredNanos;
     private BiConsumer<NodeId, byte[]> noticeListener = (_, _) -> {
     };
 
-    Broadcast(NodeId self, Limits limits, NodeContext context, Transport transport,
-            Machine machine) {
-        this.transport = transport;
-        this.machine = machine;
+    Broadcast(NodeId self, Limits limits, NodeContext context, NodeParts parts,
+            MessageDelivery delivery) {
+        this.transport = parts.transport();
+        this.machine = parts.state().machine();
+        this.platform = parts.platform();
+        this.delivery = delivery;
         this.self = self;
         this.limits = limits;
         this.context = context;
     }
 
     void addListener(Messages.Listener listener) {
-        listeners.add(listener);
+        delivery.addListener(listener);
     }
 
     void publish(Bytes channel, Bytes message) {
@@ -48,22 +66,72 @@ final class Broadcast implements NodeLinks {
                     + " bytes, its channel included, is over the limit of "
                     + context.writeLimits().messageBytesMax());
         }
-        deliver(channel, message);
+        var published = machine.version() < RulesVersion.V7
+                ? new Published(channel.array(), message.array())
+                : new Published(channel.array(), message.array(), countNext(), afterIndex());
+        delivery.published(published);
+        sendToAll(published);
+    }
+
+    private PublishedCount countNext() {
+        sent = sent == null
+                ? new PublishedCount(platform.firstRequestId(), 1)
+                : new PublishedCount(sent.process(), sent.messages() + 1);
+        return sent;
+    }
+
+    /// See [Messages#publishAfterLog].
+    void publishAfterLog() {
+        var core = context.core();
+        if (core == null || delivery.answeredIndex(core) == answeredIndex) return;
+        answeredIndex = delivery.answeredIndex(core);
+        answeredNanos = platform.loop().nanoTime();
+    }
+
+    private long afterIndex() {
+        long age = platform.loop().nanoTime() - answeredNanos;
+        return age < MessageDelivery.WAIT_MAX.toNanos() ? answeredIndex : 0;
+    }
+
+    /// See [Messages#isBehindLog].
+    boolean isBehindLog() {
+        var core = context.core();
+        if (core == null || delivery.isBehindLog(core)) return true;
+        var leader = core.leader();
+        return leader == null || !core.leads() && !transport.isLinked(leader);
+    }
+
+    void onHeartbeat(Raft core) {
+        if (sent != null) sendToAll(sent);
+        core.membership().removed().forEach(heard::remove);
+    }
+
+    private void sendToAll(PeerMessage message) {
         var core = context.core();
         if (core == null) return;
-        var published = new PeerMessage.Published(channel.array(), message.array());
         for (var member : core.membership().members()) {
-            if (!member.id().equals(self)) context.send(member.id(), published);
+            if (!member.id().equals(self)) context.send(member.id(), message);
         }
     }
 
-    void received(PeerMessage.Published published) {
-        deliver(Bytes.wrap(published.channel()), Bytes.wrap(published.message()));
+    void received(NodeId from, Published published) {
+        var count = published.count();
+        long added = count == null ? 1 : advance(from, count);
+        if (added > 1) delivery.lost();
+        // Otherwise it comes late, on a link that was replaced, and was reported as lost.
+        if (added > 0) delivery.published(published);
     }
 
-    void deliver(Bytes channel, Bytes message) {
-        for (var listener : listeners)
-            listener.published(channel, message);
+    void received(NodeId from, PublishedCount count) {
+        if (advance(from, count) > 0) delivery.lost();
+    }
+
+    /// Notes a node's count, and returns by how much it exceeds the one before.
+    private long advance(NodeId from, PublishedCount count) {
+        var known = heard.get(from);
+        long before = known != null && known.process() == count.process() ? known.messages() : 0;
+        if (count.messages() > before) heard.put(from, count);
+        return count.messages() - before;
     }
 
     @Override

@@ -96,6 +96,7 @@ public final class Node {
     private final TermChanges terms;
     private final EntryApplier applier;
     private final GracefulShutdown shutdown;
+    private final MessageDelivery messages;
     private final Broadcast broadcast;
     private final Redelivery redelivery;
     private final NodeStore store;
@@ -177,8 +178,9 @@ public final class Node {
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
                 () -> sender.hasWaitingMessages() || redelivery.hasUnconfirmed()
                         || manyParts.isBusy());
-        this.broadcast = new Broadcast(self, limits, context, transport, local.machine());
-        local.machine().onMessage(broadcast::deliver);
+        this.messages = new MessageDelivery(loop, context, local, reads);
+        this.broadcast = new Broadcast(self, limits, context, parts, messages);
+        local.machine().onMessage(messages::logged);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
                 () -> driver == null ? null : driver.core(), this::whyNotReady);
         this.store = new NodeStore(context, deadlines, local, writes, longValues,
@@ -247,6 +249,7 @@ public final class Node {
         memory.count(MemoryUse.LOG,
                 () -> driver().heapBytes() + writes.heapBytes());
         memory.count(MemoryUse.TRANSFERS, () -> sender.heapBytes() + assembler.heapBytes());
+        memory.count(MemoryUse.TRANSFERS, messages::heapBytes);
         memory.shedWith(writes::rejectLargestWaiting);
         memory.shedWith(longValues::rejectNewest);
     }
@@ -409,6 +412,7 @@ public final class Node {
 
     private void snapshotInstalled(SnapshotHead head) {
         applier.snapshotInstalled(head);
+        messages.lost();
     }
 
     private void tablesSuspected() {
@@ -591,6 +595,7 @@ public final class Node {
         if (parts.state().machine().version() >= RulesVersion.V6)
             driver().strain().onHeartbeat(raft());
         assembler.onHeartbeat(now);
+        broadcast.onHeartbeat(raft());
         delays.add(grace.onHeartbeat(now));
         if (!grace.isActive(now)) {
             writes.expire(raft(), now);

@@ -193,6 +193,16 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     @Override
+    public void publishAfterLog() {
+        broadcast.publishAfterLog();
+    }
+
+    @Override
+    public boolean isBehindLog() {
+        return broadcast.isBehindLog();
+    }
+
+    @Override
     public NodeLinks links() {
         return broadcast;
     }

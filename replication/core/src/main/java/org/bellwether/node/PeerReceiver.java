@@ -45,7 +45,8 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                     cluster.received(driver.core(), from, status);
                     time.received(driver.core(), from, status);
                 }
-                case PeerMessage.Published published -> broadcast.received(published);
+                case PeerMessage.Published published -> broadcast.received(from, published);
+                case PeerMessage.PublishedCount count -> broadcast.received(from, count);
                 case PeerMessage.Notice notice -> broadcast.received(from, notice);
                 case PeerMessage.KeysRead report -> maintenance.eviction().uses().received(report);
                 case PeerMessage.OfWaits about -> waits.received(from, about);

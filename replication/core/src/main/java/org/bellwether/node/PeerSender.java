@@ -54,6 +54,10 @@ final class PeerSender {
             case PeerMessage.ForwardReply reply -> add(to, splitter().split(reply, roomBytes()));
             case PeerMessage.WaitReplies replies -> add(to, splitter().split(replies, roomBytes()));
             case PeerMessage.Published published -> publish(to, published);
+            case PeerMessage.PublishedCount count -> {
+                // It must not overtake the messages that it counts. The next heartbeat repeats it.
+                if (!hasPublishedFor(to)) transport.send(to, count);
+            }
             default -> transport.send(to, message);
         }
         context.scheduleTurn();
@@ -62,11 +66,15 @@ final class PeerSender {
     /// A large message travels in pieces, and later ones wait behind it.
     private void publish(NodeId to, PeerMessage.Published published) {
         long bytes = (long) published.channel().length + published.message().length;
-        var queue = queues.get(to);
-        if (bytes <= limits.messageBytesMax() && (queue == null || !queue.hasPublished()))
+        if (bytes <= limits.messageBytesMax() && !hasPublishedFor(to))
             transport.send(to, published);
         else
             add(to, List.of(new Part(published, bytes + PUBLISHED_FIELDS_BYTES)));
+    }
+
+    private boolean hasPublishedFor(NodeId peer) {
+        var queue = queues.get(peer);
+        return queue != null && queue.hasPublished();
     }
 
     private static Part partOf(PeerMessage.Forward forward) {

@@ -63,6 +63,8 @@ public final class PeerCodec {
     static final int STOPPING = 57;
     static final int REQUEST_DROPPED = 58;
     static final int LEADER_STRAINED = 59;
+    static final int COUNTED_PUBLISHED = 60;
+    static final int PUBLISHED_COUNT = 61;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -134,12 +136,9 @@ public final class PeerCodec {
                 withPayload(begin(64).u8(SNAPSHOT_SLICE).i64(transfer).i32(part).bool(last), rows);
             case PeerMessage.SnapshotGone(long transfer) ->
                 finish(begin(32).u8(SNAPSHOT_GONE).i64(transfer), List.of());
-            case PeerMessage.Published(var channel, var said) -> {
-                var out = begin(64).u8(PUBLISHED);
-                var payloads = List.of(channel, said);
-                writePayloads(out, payloads);
-                yield finish(out, payloads);
-            }
+            case PeerMessage.Published published -> encodePublished(published);
+            case PeerMessage.PublishedCount(long process, long messages) ->
+                finish(begin(32).u8(PUBLISHED_COUNT).i64(process).i64(messages), List.of());
             // The first release takes a negative time for a fast disk.
             case PeerMessage.Health(int unsyncedMillis, boolean full, boolean starved) ->
                 finish(begin(32).u8(HEALTH).i32(starved ? ~unsyncedMillis : unsyncedMillis)
@@ -213,6 +212,16 @@ public final class PeerCodec {
     private static Frame withPayload(FieldWriter out, byte[] payload) {
         writePayloads(out, List.of(payload));
         return finish(out, List.of(payload));
+    }
+
+    private static Frame encodePublished(PeerMessage.Published published) {
+        var count = published.count();
+        var out = begin(64).u8(count == null ? PUBLISHED : COUNTED_PUBLISHED);
+        if (count != null)
+            out.i64(count.process()).i64(count.messages()).i64(published.afterIndex());
+        var payloads = List.of(published.channel(), published.message());
+        writePayloads(out, payloads);
+        return finish(out, payloads);
     }
 
     private static Frame encodeStatus(PeerMessage.StatusBroadcast status) {
@@ -296,7 +305,9 @@ public final class PeerCodec {
             case CORRUPTION_REPORT -> new PeerMessage.CorruptionReport(in.node());
             case WAIT_REQUESTS -> WaitFields.readRequests(in);
             case WAIT_REPLIES -> WaitFields.readReplies(in);
-            case PUBLISHED -> readPublished(in, payloads);
+            case PUBLISHED -> readPublished(in, payloads, null, 0);
+            case COUNTED_PUBLISHED -> readPublished(in, payloads, readCount(in), in.natural());
+            case PUBLISHED_COUNT -> readCount(in);
             case SNAPSHOT_REQUEST -> new PeerMessage.SnapshotRequest(in.i64(), in.i32());
             case SNAPSHOT_BEGIN -> new PeerMessage.SnapshotBegin(in.i64(), SnapshotHead.read(in));
             case SNAPSHOT_SLICE -> new PeerMessage.SnapshotSlice(in.i64(), in.i32(), in.bool(),
@@ -419,11 +430,16 @@ public final class PeerCodec {
         return all.getFirst();
     }
 
-    private static PeerMessage readPublished(FieldReader in, Payloads payloads) {
+    private static PeerMessage.PublishedCount readCount(FieldReader in) {
+        return new PeerMessage.PublishedCount(in.i64(), in.natural());
+    }
+
+    private static PeerMessage readPublished(FieldReader in, Payloads payloads,
+            PeerMessage.@Nullable PublishedCount count, long afterIndex) {
         var parts = readPayloads(in, payloads);
         if (parts.size() != 2)
             throw new IllegalArgumentException("a published message needs a channel and a text");
-        return new PeerMessage.Published(parts.getFirst(), parts.getLast());
+        return new PeerMessage.Published(parts.getFirst(), parts.getLast(), count, afterIndex);
     }
 
     private static List<PeerMessage.NodeStatus> readNodeStatuses(FieldReader in) {

@@ -114,7 +114,20 @@ public sealed interface PeerMessage {
     record MajorityChecksum(Position at, @Nullable TableChecksum checksum) {}
 
     /// A published message for the subscribers of the receiving node. It may be lost.
-    record Published(byte[] channel, byte[] message) implements PeerMessage {}
+    ///
+    /// @param count      includes this message; null before version 7 of the rules
+    /// @param afterIndex the entry whose messages come first; 0 for none
+    record Published(byte[] channel, byte[] message, @Nullable PublishedCount count,
+            long afterIndex) implements PeerMessage {
+        public Published(byte[] channel, byte[] message) {
+            this(channel, message, null, 0);
+        }
+    }
+
+    /// How many messages the sender has published. Sent from version 7 of the rules on.
+    ///
+    /// @param process differs after each start of the sender
+    record PublishedCount(long process, long messages) implements PeerMessage {}
 
     /// See [org.bellwether.api.NodeLinks]. Sent only under version 5 of the rules.
     record Notice(byte[] content) implements PeerMessage {}

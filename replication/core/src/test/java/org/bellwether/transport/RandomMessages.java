@@ -82,6 +82,9 @@ final class RandomMessages {
                         node(), natural(), random.nextInt(4) == 0 ? -1 : natural(), catchUp())),
                 verdict(), random.nextInt(2) * natural()));
         all.add(new PeerMessage.Published(payload(), payload()));
+        var published = new PeerMessage.PublishedCount(random.nextLong(), random.nextInt(1_000));
+        all.add(published);
+        all.add(new PeerMessage.Published(payload(), payload(), published, random.nextInt(1_000)));
         all.addAll(waitMessages());
         all.add(new PeerMessage.Report(1 + random.nextInt(9), random.nextBoolean()
                 ? new PeerMessage.MarkerChecksum(position(), metadata().checksum())

@@ -294,6 +294,14 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public void closeAtGap() {
+        server.onSubscriberGap(channel());
+        session().stopListening();
+        dismiss();
+        blocking.onRetired();
+    }
+
+    @Override
     public void push(Consumer<RespWriter> message) {
         order().push(message);
         activate();

@@ -53,7 +53,7 @@ public final class RespPortState {
     /// The store's limits for writes from which [#largeRequests] was made.
     private @Nullable Limits writeLimits;
     private @Nullable LargeRequests largeRequests;
-    private final Channels channels = new Channels();
+    private final Channels channels;
     private final KeyspaceEvents keyspaceEvents;
     private final TrackedKeys trackedKeys;
     private final ByteBuffer incoming = ByteBuffer.allocate(INCOMING_BYTES);
@@ -80,6 +80,7 @@ public final class RespPortState {
     /// Set by the thread that binds the port.
     private volatile int port;
     private final RateLimitedLogger crossProtocolLog = new RateLimitedLogger(log);
+    private final RateLimitedLogger gapLog = new RateLimitedLogger(log);
 
     /// @param version     of this program
     /// @param redirection decides which requests of Redis Cluster clients belong to another node
@@ -106,6 +107,7 @@ public final class RespPortState {
         this.setup = setup;
         masterNames.addAll(knownMasterNames());
         this.limits = RequestLimits.of(store.limits());
+        this.channels = new Channels(node.messages()::isBehindLog);
         this.keyspaceEvents = new KeyspaceEvents(feed, channels);
         this.trackedKeys = new TrackedKeys(feed, setup.bounds().trackedBytesMax());
         this.replicaWaits = new ReplicaWaits(loop, store);
@@ -241,6 +243,11 @@ public final class RespPortState {
         log.warn(
                 "closing the connection to {}, a subscriber that has not read {} bytes of messages",
                 channel.remoteAddress(), unsentBytes);
+    }
+
+    void onSubscriberGap(Channel channel) {
+        gapLog.warn("closing the connection to {}, a subscriber, because this node has missed"
+                + " messages or is catching up", channel.remoteAddress());
     }
 
     /// Called every second.

@@ -1,11 +1,15 @@
 package org.bellwether.resp.pubsub;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
@@ -14,9 +18,15 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The channels and patterns to which clients of this node subscribe. Delivers the messages that any node publishes.
+///
+/// A subscriber that would miss a message, or get one twice, is disconnected. A client of Redis
+/// knows that it must then read the state again.
 public final class Channels implements Messages.Listener {
     private final Map<Bytes, Subscribers> channels = new LinkedHashMap<>();
     private final Map<Bytes, Pattern> patterns = new LinkedHashMap<>();
+    private final BooleanSupplier isBehindLog;
+    /// Those that began while this node was behind. They may come from a node that was not.
+    private final Set<Subscriber> early = new HashSet<>();
     private long steps;
 
     /// @param name the single copy of the name, which all subscribers share
@@ -36,6 +46,28 @@ public final class Channels implements Messages.Listener {
 
         /// Called if [#receive] throws. The subscriber gets no more messages.
         void fail(Throwable cause);
+
+        /// Called when the subscriber misses a message, or may have missed one.
+        default void onGap() {}
+    }
+
+    /// @param isBehindLog see [Messages#isBehindLog]
+    public Channels(BooleanSupplier isBehindLog) {
+        this.isBehindLog = isBehindLog;
+    }
+
+    /// Called before a client's first subscription.
+    void onArrived(Subscriber subscriber) {
+        if (isBehindLog.getAsBoolean()) early.add(subscriber);
+    }
+
+    void onLeft(Subscriber subscriber) {
+        early.remove(subscriber);
+    }
+
+    /// Called every few milliseconds.
+    public void checkCaughtUp() {
+        if (!early.isEmpty() && !isBehindLog.getAsBoolean()) early.clear();
     }
 
     /// @return the shared copy of the name
@@ -107,6 +139,27 @@ public final class Channels implements Messages.Listener {
             for (var each : List.copyOf(pattern.all))
                 deliver(each, pattern.name, channel, message);
         }
+    }
+
+    @Override
+    public void logged(Bytes channel, Bytes message) {
+        checkCaughtUp();
+        if (!early.isEmpty()) {
+            reportGap(Stream.concat(Stream.ofNullable(channels.get(channel)),
+                    matching(channel).stream()), early::contains);
+        }
+        published(channel, message);
+    }
+
+    @Override
+    public void lost() {
+        reportGap(Stream.concat(channels.values().stream(),
+                patterns.values().stream().map(Pattern::subscribers)), _ -> true);
+    }
+
+    private static void reportGap(Stream<Subscribers> among, Predicate<Subscriber> isAffected) {
+        among.flatMap(each -> each.all.stream()).filter(isAffected).distinct().toList()
+                .forEach(Subscriber::onGap);
     }
 
     private List<Subscribers> matching(Bytes channel) {

@@ -3,6 +3,7 @@ package org.bellwether.resp.pubsub;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayOutputStream;
+import java.util.function.BiConsumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyChange;
@@ -54,12 +55,12 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
     @Override
     public void happened(KeyEvent change) {
         if ((flags.contains(ALL) || has(change.group())) && !feed.isReplaying())
-            publish(change.database(), change.key(), change.name(), channels);
+            publish(change.database(), change.key(), change.name(), channels::logged);
     }
 
     @Override
     public void created(int database, Bytes key) {
-        if (has('n') && !feed.isReplaying()) publish(database, key, "new", channels);
+        if (has('n') && !feed.isReplaying()) publish(database, key, "new", channels::logged);
     }
 
     public boolean reportsMisses() {
@@ -71,17 +72,17 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
         publish(database, key, "keymiss", cluster::publish);
     }
 
-    private void publish(int database, Bytes key, String name, Messages.Listener to) {
+    private void publish(int database, Bytes key, String name, BiConsumer<Bytes, Bytes> to) {
         var event = bytes(name);
-        if (has('K')) to.published(joined(ChannelRights.KEYSPACE.get(database), key), event);
-        if (has('E')) to.published(joined(ChannelRights.KEYEVENT.get(database), event), key);
+        if (has('K')) to.accept(joined(ChannelRights.KEYSPACE.get(database), key), event);
+        if (has('E')) to.accept(joined(ChannelRights.KEYEVENT.get(database), event), key);
     }
 
     /// Like Redis, publishes no events when all keys are deleted at once.
     @Override
     public void cleared(Revision at) {}
 
-    /// Redis has no event for missed changes.
+    /// After a snapshot, [Channels#lost] disconnects the subscribers.
     @Override
     public void jumped(Revision to) {}
 

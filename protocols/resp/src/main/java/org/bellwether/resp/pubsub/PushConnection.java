@@ -45,6 +45,9 @@ public interface PushConnection {
     /// Runs the connection at the end of this turn of the event loop.
     void activate();
 
+    /// Ends the subscriptions, and closes the connection after the messages and replies so far.
+    void closeAtGap();
+
     /// Closes the connection after an unexpected error.
     void fail(Throwable cause);
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Subscriptions implements Channels.Subscriber {
     /// Memory of one slot of a hash table, which never shrinks.
     private static final long SLOT_BYTES = 8;
+    private static final Bytes SWITCH_MASTER = Bytes.utf8("+switch-master");
 
     private final Channels all;
     private final ClusterSubscriptions cluster;
@@ -84,6 +85,7 @@ public final class Subscriptions implements Channels.Subscriber {
     public void subscribe(List<Bytes> names, ReplyWriter out) {
         var added = without(names, channels);
         requireRoom(added.size(), bytesOf(added));
+        if (isEmpty()) all.onArrived(this);
         for (var channel : names) {
             var shared = all.subscribe(channel, this);
             if (channels.add(shared)) onChannel(shared, 1);
@@ -115,6 +117,7 @@ public final class Subscriptions implements Channels.Subscriber {
     /// @throws CommandError if a limit would be exceeded
     public void subscribePatterns(List<Bytes> texts, ReplyWriter out) {
         var added = compile(without(texts, patterns.keySet()));
+        if (isEmpty()) all.onArrived(this);
         for (var pattern : texts) {
             var glob = added.get(pattern);
             if (glob != null && !patterns.containsKey(pattern)) {
@@ -181,6 +184,7 @@ public final class Subscriptions implements Channels.Subscriber {
         });
         channels.clear();
         patterns.clear();
+        all.onLeft(this);
     }
 
     private static Set<Bytes> without(List<Bytes> names, Set<Bytes> known) {
@@ -239,6 +243,12 @@ public final class Subscriptions implements Channels.Subscriber {
             out.bulkString(channel);
             out.bulkString(message);
         });
+    }
+
+    /// The events of Sentinel come from this node, and its clients need them most during a failure.
+    @Override
+    public void onGap() {
+        if (!channels.contains(SWITCH_MASTER)) connection.closeAtGap();
     }
 
     @Override

@@ -128,6 +128,7 @@ public final class ClientProgram {
                 out.error(UNREADABLE);
             case ProgramOutput.Finished(var all, var readKeys, var readAt) -> {
                 replies = all;
+                session.server().node().messages().publishAfterLog();
                 if (!readKeys.isEmpty()) track(readKeys, readAt);
                 return true;
             }

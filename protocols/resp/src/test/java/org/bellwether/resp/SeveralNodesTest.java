@@ -1,0 +1,218 @@
+package org.bellwether.resp;
+
+import static org.bellwether.node.LocalCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
+import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.node.LocalCluster;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.loop.ThreadLoop;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.connection.RespNode;
+import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Clients of different nodes see what the clients of one Redis would, or lose their connection.
+@Timeout(120)
+class SeveralNodesTest {
+    private static final String PUBLISH_IN_LOG = "redis.call('publish', 'news', 'logged')";
+
+    private final EventLoops loops = EventLoops.open("resp-test", 1, EventLoops.Kind.NIO);
+    private final Map<RunningNode, Address> addresses = new HashMap<>();
+    private final List<RespServer> servers = new ArrayList<>();
+    private final List<RespClient> clients = new ArrayList<>();
+    private LocalCluster cluster;
+    private RunningNode leader;
+    private RunningNode replica;
+    private RespClient client;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        var compactsEarly = new MaintenanceConfig(256 << 10, Duration.ofMillis(200), 0,
+                Duration.ZERO, 64 << 20, Duration.ofSeconds(1), 64 << 10, 0);
+        cluster = new LocalCluster(dir, RedisCommands.ALL, 3, LocalCluster.STEADY, compactsEarly,
+                RulesVersion.NEWEST, _ -> new ThreadLoop(loops.next()));
+        cluster.awaitReady();
+        for (var node : cluster.nodes()) {
+            await("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
+            openPort(node);
+        }
+        leader = cluster.leader();
+        replica = cluster.replica();
+        client = connect(leader);
+    }
+
+    private void openPort(RunningNode node) throws IOException {
+        var store = node.node.store();
+        var scripts = new RespScripts(store, ClusterSecurity.alwaysOpen(loops.next()));
+        var backend = new RespBackend(new RespNode(store, store, store, loops.next()), scripts);
+        servers.add(new RespServer(backend, "test", RespConfig.DEFAULT));
+        loops.next().execute(() -> {
+            node.node.runPrograms(scripts);
+            backend.start();
+        });
+        addresses.put(node,
+                servers.getLast().bind(new Address("127.0.0.1", 0), loops.openSockets(0)));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (var each : clients)
+            each.close();
+        CompletableFuture.runAsync(() -> servers.forEach(RespServer::close), loops.next()).join();
+        cluster.close();
+        loops.close();
+    }
+
+    private RespClient connect(RunningNode node) throws IOException {
+        clients.add(new RespClient(Objects.requireNonNull(addresses.get(node))));
+        return clients.getLast();
+    }
+
+    private RespClient subscribe(RunningNode node, String channel) throws IOException {
+        var subscriber = connect(node);
+        assertEquals(List.of("subscribe", channel, 1L), subscriber.say("SUBSCRIBE " + channel));
+        return subscriber;
+    }
+
+    private static void assertHears(RespClient subscriber, String... messages) throws IOException {
+        for (var message : messages)
+            assertEquals(List.of("message", "news", message), subscriber.read());
+    }
+
+    private void holdBackLog(boolean holds) {
+        replica.transport.dropsReceived = each -> holds && each instanceof PeerMessage.Consensus;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLostMessageDisconnectsTheSubscribersOfItsNode(boolean isFollowed) throws IOException {
+        var far = subscribe(replica, "news");
+        var near = subscribe(leader, "news");
+        var ofSentinel = subscribe(replica, "+switch-master");
+        replica.transport.dropsReceived = each -> each instanceof PeerMessage.Published published
+                && Bytes.wrap(published.message()).equals(Bytes.utf8("lost"));
+        client.say("PUBLISH news first");
+        client.say("PUBLISH news lost");
+        if (isFollowed) client.say("PUBLISH news next");
+        assertHears(far, "first");
+        far.assertEnded();
+        assertHears(near, "first", "lost");
+        assertEquals(List.of("pong", ""), ofSentinel.say("PING"));
+
+        var again = subscribe(replica, "news");
+        client.say("PUBLISH news later");
+        assertHears(again, "later");
+    }
+
+    @Test
+    void aSnapshotDisconnectsSubscribers() throws IOException {
+        var subscriber = subscribe(replica, "news");
+        replica.transport.isolated = true;
+        client.eval(PUBLISH_IN_LOG);
+        long index = leader.view().appliedIndex();
+        while (CompletableFuture.supplyAsync(() -> leader.node.raft().base().index(), loops.next())
+                .join() <= index)
+            client.say("SET filler " + "v".repeat(100_000));
+        replica.transport.isolated = false;
+        client.eval(PUBLISH_IN_LOG);
+        subscriber.assertEnded();
+    }
+
+    @Test
+    void aSubscriberThatMovesToANodeThatIsBehindHearsNothingTwice() throws Exception {
+        var before = subscribe(leader, "news");
+        replica.stop();
+        client.eval(PUBLISH_IN_LOG);
+        assertHears(before, "logged");
+
+        leader.transport.isolated = true;
+        var restarted = cluster.start(replica.self);
+        openPort(restarted);
+        var moved = subscribe(restarted, "news");
+        var unaffected = subscribe(restarted, "other");
+        leader.transport.isolated = false;
+        moved.assertEnded();
+        cluster.awaitReady();
+        client.eval("redis.call('publish', 'other', 'new')");
+        assertEquals(List.of("message", "other", "new"), unaffected.read());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void plainAndLoggedMessagesKeepTheirOrder(boolean isFromLeader) throws IOException {
+        var publisher = connect(cluster.nodes().stream()
+                .filter(each -> !each.equals(replica) && each.equals(leader) == isFromLeader)
+                .findFirst().orElseThrow());
+        var subscribers = new ArrayList<RespClient>();
+        for (var node : cluster.nodes())
+            subscribers.add(subscribe(node, "news"));
+        holdBackLog(true);
+        publisher.eval(PUBLISH_IN_LOG);
+        publisher.say("PUBLISH news plain");
+        publisher.eval(PUBLISH_IN_LOG);
+        holdBackLog(false);
+        for (var subscriber : subscribers)
+            assertHears(subscriber, "logged", "plain", "logged");
+    }
+
+    @Test
+    void aScanThatContinuesOnAnotherNodeMissesNoKey() throws IOException {
+        var other = connect(replica);
+        client.say("MSET a 1 b 1");
+        other.say("SCAN 0");
+        other.say("SCAN 0 COUNT 2");
+        client.say("SET c 1");
+        var cursor = ((List<?>) client.say("SCAN 0 COUNT 2")).getFirst();
+        assertEquals(List.of("0", List.of("c")), other.say("SCAN " + cursor));
+    }
+
+    @Test
+    void keysShowsOneMoment() throws IOException {
+        client.eval("for i = 1, 4000 do redis.call('set', 'm' .. i, 1) end");
+        client.say("SET a 1");
+        var lister = connect(leader);
+        boolean isFirst = true;
+        for (int round = 0; round < 20; round++) {
+            for (lister.line("KEYS *"); !lister.hasReply(); isFirst = !isFirst) {
+                client.say(isFirst ? "RENAME a z" : "RENAME z a");
+                client.say("SCAN 0");
+            }
+            assertEquals(4_001, ((List<?>) lister.read()).size());
+        }
+    }
+
+    /// An operator pauses the clients, and then copies the data.
+    @Test
+    void aPauseBeginsAfterTheWritesThatHaveStarted() throws IOException {
+        var writer = connect(leader).send("EVAL",
+                "for i = 1, 5e6 do local _ = i + i end return redis.call('incr', 'n')", "0");
+        var listed = "";
+        while (!listed.contains("cmd=eval"))
+            listed = (String) client.say("CLIENT LIST");
+        assertEquals("+OK", client.say("CLIENT PAUSE 60000 WRITE"));
+        assertEquals("1", client.say("GET n"));
+        assertEquals(1L, writer.read());
+    }
+}
