@@ -132,6 +132,14 @@ groups:
           summary: "the cluster file at {{ $labels.instance }} is not in effect"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherclusterfileoutofsync
 
+      - alert: BellwetherSelfCheckFails
+        expr: bellwether_self_check_failing > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the node at {{ $labels.instance }} fails its self-check {{ $labels.check }}"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherselfcheckfails
+
       - alert: BellwetherOverMaxmemory
         expr: bellwether_stored_bytes > bellwether_stored_limit_bytes and bellwether_stored_limit_bytes > 0
         for: 2m

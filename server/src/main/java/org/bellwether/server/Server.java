@@ -24,9 +24,12 @@ import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.Member;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
+import org.bellwether.archive.backups.BackupChecks;
 import org.bellwether.archive.backups.BackupService;
 import org.bellwether.archive.backups.FinalUpload;
 import org.bellwether.archive.exporting.Exports;
+import org.bellwether.checks.CheckProbe;
+import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.AnnouncedPorts;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientDescriptors;
@@ -35,6 +38,7 @@ import org.bellwether.frontend.connections.SharedMemory;
 import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.loop.NettyLoop;
+import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.NodeTls;
@@ -103,6 +107,7 @@ public final class Server implements AutoCloseable {
     private final FrontEnds frontEnds = new FrontEnds();
     private final Metrics metrics;
     private final BackupService backups;
+    private final SelfChecks selfChecks;
     private final ClusterFileWatch clusterFile;
     private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
     private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -137,6 +142,7 @@ public final class Server implements AutoCloseable {
                 LegacyRules.ALL, ReplaceableParts.standard()));
         this.store = node.store();
         this.backups = new BackupService(store, store.committedLog(), loop);
+        this.selfChecks = selfChecksOf(store, tls);
         UncountedHeap.countIn(node.memory());
         backups.drawOn(node.memory());
         node.onSecurity(security::apply);
@@ -188,8 +194,19 @@ public final class Server implements AutoCloseable {
         metrics.countReturnedNodes(() -> returned.get().size());
         metrics.countRefusedWritesOfJava(refusedOfJava);
         metrics.countRedisCommands(respBackend.node().statistics());
+        metrics.reportSelfChecks(selfChecks::isFailing);
+        http.reportFailedChecks(selfChecks::failures);
         http.allowBrowsers(config.endpoints().browsers());
         http.reportMemory(config.memory().shares());
+    }
+
+    private static SelfChecks selfChecksOf(NodeStore store, NodeTls tls) {
+        var checks = new SelfChecks(store);
+        var ofBackups = new BackupChecks(store);
+        checks.add(SelfCheck.BACKUP_KEY, ofBackups::keyProbe);
+        checks.add(SelfCheck.BACKUP_LOCATION, ofBackups::locationProbe);
+        checks.add(SelfCheck.TLS_CERT, tls::certificateProbe);
+        return checks;
     }
 
     /// Starts a node from its data folder. Returns when the node takes part in the cluster and
@@ -322,6 +339,7 @@ public final class Server implements AutoCloseable {
         }
         loop.execute(respBackend::start);
         loop.execute(() -> backups.start(store));
+        selfChecks.start(loop);
         writeTablesOwner(folder);
         securityTasks.writeAccess();
         warnAboutUnderscores(config);
@@ -415,6 +433,17 @@ public final class Server implements AutoCloseable {
         clusterFile.start(file, passwords);
     }
 
+    /// Repeats a check for as long as the node runs.
+    public void addSelfCheck(SelfCheck check, CheckProbe probe) {
+        loop.execute(() -> selfChecks.add(check, () -> probe));
+    }
+
+    /// Returns the cluster's CAs: two during a rotation, and none in an insecure cluster.
+    public List<Authority> authorities() {
+        var settings = security.settings();
+        return settings == null ? List.of() : settings.authorities();
+    }
+
     /// Adds a follower, which is called on the event loop: [ChangeFeed]. Called off the loop; returns
     /// when the follower gets every later change.
     ///
@@ -498,6 +527,7 @@ public final class Server implements AutoCloseable {
         var lastWrites = new AtomicReference<@Nullable FinalUpload>();
         var sent = new CompletableFuture<Void>();
         loop.execute(() -> {
+            selfChecks.close();
             lastWrites.set(backups.finalUpload());
             // The node closes first, because it answers the pending requests on these connections.
             node.close(() -> ended.complete(null));

@@ -262,6 +262,8 @@ class SecureNodeTest {
             Files.writeString(file,
                     OtherCertificate.create("secp256k1", "CN=localhost", end, false).pem());
             await("a warning", () -> asAdmin("GET", "/v1/cluster").body().contains("cannot sign"));
+            assertTrue(asAdmin("GET", "/metrics").body()
+                    .contains("bellwether_self_check_failing{check=\"tls_cert\"} 1"));
             assertTrue(isShown(served, "localhost"));
         }
     }

@@ -11,7 +11,7 @@ public enum BackupHealth {
     STARTING("nothing can be restored until the first backup is checked"),
     /// Objects or entries are missing.
     BROKEN("the backup chain is broken: the newest writes cannot be restored until a new full backup is checked"),
-    /// An upload fails or is overdue.
+    /// An upload fails or is overdue, or a node's key file does not decrypt the backups.
     FAILING("backups fail; `bell backups` says why"),
     /// The schedule belongs to the cluster before a recovery.
     STOPPED("backups have stopped with the recovery; `bell backups schedule` starts them again");

@@ -2,6 +2,7 @@ package org.bellwether.archive.backups;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -18,6 +19,9 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.FullBackup;
+import org.bellwether.checks.CheckFailure;
+import org.bellwether.checks.FailedChecks;
+import org.bellwether.checks.SelfCheck;
 import org.jspecify.annotations.Nullable;
 
 /// The schedule and its progress, as a [note][Settings#note] of the cluster. It is immutable;
@@ -257,7 +261,7 @@ public final class BackupNote {
     }
 
     /// Returns why backups or the log fail; empty if neither does.
-    public String error() {
+    String error() {
         return text(text(Field.FULL_ERROR).isEmpty() ? Field.LOG_ERROR : Field.FULL_ERROR);
     }
 
@@ -267,10 +271,24 @@ public final class BackupNote {
                 && number(Field.WANTED) > number(Field.FULL_INDEX);
     }
 
-    public BackupHealth health(ClusterId cluster) {
-        if (!belongsTo(cluster)) return BackupHealth.STOPPED;
+    /// Returns why uploads fail, or else why a node's key file is wrong; empty if all is well.
+    public String problem(KeyValueStore store) {
+        if (!error().isEmpty()) return error();
+        return failuresOf(SelfCheck.BACKUP_KEY, store).stream().findFirst()
+                .map(failure -> failure.node() + ": " + failure.advice()).orElse("");
+    }
+
+    /// Returns the failures of a check on all nodes, except those under an earlier schedule.
+    public List<CheckFailure> failuresOf(SelfCheck check, KeyValueStore store) {
+        return FailedChecks.of(store).stream()
+                .filter(each -> each.check() == check && each.millis() > number(Field.SINCE))
+                .toList();
+    }
+
+    public BackupHealth health(KeyValueStore store) {
+        if (!belongsTo(store.cluster().id())) return BackupHealth.STOPPED;
         if (isChainBroken()) return BackupHealth.BROKEN;
-        if (!error().isEmpty()) return BackupHealth.FAILING;
+        if (!problem(store).isEmpty()) return BackupHealth.FAILING;
         return number(Field.FULL_INDEX) == 0 ? BackupHealth.STARTING : BackupHealth.HEALTHY;
     }
 

@@ -1,6 +1,8 @@
 package org.bellwether.archive.backups;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +24,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.checks.CheckFailure;
+import org.bellwether.checks.FailedChecks;
+import org.bellwether.checks.SelfCheck;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
@@ -138,6 +144,37 @@ class BackupServiceTest {
         assertRestored("first", "second");
     }
 
+    @Test
+    void wrongKeyCountsOnlyUnderItsSchedule() {
+        long earlier = onLoop(store::clusterMillis) - 1;
+        scheduleAndSync();
+        reportWrongKey(earlier, "of the earlier schedule");
+        assertEquals(1, onLoop(() -> FailedChecks.of(store)).size());
+        awaitHealth(BackupHealth.HEALTHY);
+        reportWrongKey(onLoop(store::clusterMillis) + 1, "of this schedule");
+        awaitHealth(BackupHealth.FAILING);
+    }
+
+    @Test
+    void reportOfAWrongKeyExpires_unlessItIsRenewed() {
+        long now = onLoop(store::clusterMillis);
+        var reason = "many\nlines ".repeat(10_000);
+        assertTrue(reportWrongKey(now - Duration.ofMinutes(6).toMillis(), reason));
+        assertEquals(List.of(), onLoop(() -> FailedChecks.of(store)));
+        assertTrue(reportWrongKey(now, reason));
+        assertEquals(1, onLoop(() -> FailedChecks.of(store)).size());
+        assertFalse(reportWrongKey(now + 1_000, reason));
+    }
+
+    /// Returns whether the report needed a write.
+    private boolean reportWrongKey(long millis, String reason) {
+        var failure = new CheckFailure("n1", SelfCheck.BACKUP_KEY, millis, reason);
+        var edit = onLoop(() -> Optional.ofNullable(FailedChecks.edit(store, List.of(failure))));
+        edit.ifPresent(
+                it -> cluster.leader().store.write(it, LocalCluster.TIMEOUT).join().orThrow());
+        return edit.isPresent();
+    }
+
     private <T> T onLoop(Supplier<T> task) {
         return CompletableFuture.supplyAsync(task, loop).join();
     }
@@ -177,7 +214,7 @@ class BackupServiceTest {
     }
 
     private void awaitHealth(BackupHealth health) {
-        await(health.label() + " backups", note -> note.health(store.cluster().id()) == health);
+        await(health.label() + " backups", note -> note.health(store) == health);
     }
 
     private void await(String what, Predicate<BackupNote> condition) {

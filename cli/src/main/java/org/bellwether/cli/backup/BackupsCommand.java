@@ -75,6 +75,8 @@ public final class BackupsCommand implements Runnable {
             printTime("next backup", state, "next_backup");
         printTime("log uploaded until", state, "log_until");
         printTime("last gap in the log, until", state, "last_gap");
+        for (var warning : NodeJson.texts(state.fields(), "warnings"))
+            System.out.println("warning: " + Printable.line(warning));
     }
 
     private static void printTime(String what, BackupsState state, String field) {

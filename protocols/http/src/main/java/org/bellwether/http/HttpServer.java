@@ -30,6 +30,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
+import org.bellwether.checks.CheckFailure;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.WriteQueue;
@@ -208,6 +209,11 @@ public final class HttpServer implements FrontEnd {
     /// @param limits in bytes, by name
     public void reportMemory(Map<String, Long> limits) {
         clusterRoutes.reportMemory(limits);
+    }
+
+    /// @param failures of all nodes; called on the loop
+    public void reportFailedChecks(Supplier<List<CheckFailure>> failures) {
+        clusterRoutes.reportFailedChecks(failures);
     }
 
     /// @param warnings of this node, beside those of the cluster; called on the loop

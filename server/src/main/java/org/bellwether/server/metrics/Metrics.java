@@ -29,7 +29,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.node.Node;
@@ -118,6 +120,11 @@ public final class Metrics implements AutoCloseable {
 
     public void reportClusterFile(BooleanSupplier isOutOfSync) {
         node.reportClusterFile(isOutOfSync);
+    }
+
+    /// @param isFailing called on the loop
+    public void reportSelfChecks(Predicate<SelfCheck> isFailing) {
+        node.reportSelfChecks(isFailing);
     }
 
     /// Adds the refused writes of the program that embeds this node to those of the ports.

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.ClusterView.Peer;
@@ -20,6 +21,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.archive.backups.BackupNote;
+import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.DurationHistogram;
 import org.bellwether.frontend.connections.RefusedWrites;
@@ -48,6 +50,7 @@ final class NodeSampler {
     private @Nullable ClientStatistics redisClients;
     private LongSupplier returnedNodes = () -> 0;
     private BooleanSupplier isClusterFileOutOfSync = () -> false;
+    private Predicate<SelfCheck> isCheckFailing = _ -> false;
     private final DurationHistogram logSyncs = new DurationHistogram();
     private final Map<ClusterEvent.Kind, Long> events = new EnumMap<>(ClusterEvent.Kind.class);
 
@@ -67,6 +70,10 @@ final class NodeSampler {
 
     void reportClusterFile(BooleanSupplier isOutOfSync) {
         isClusterFileOutOfSync = isOutOfSync;
+    }
+
+    void reportSelfChecks(Predicate<SelfCheck> isFailing) {
+        isCheckFailing = isFailing;
     }
 
     void countRefusedWrites(String protocol, RefusedWrites refused) {
@@ -139,8 +146,8 @@ final class NodeSampler {
                 "Age of the last verified backup, or of a schedule that has none yet; 0 without a schedule.",
                 note == null ? 0 : note.age(store.clusterMillis()).toSeconds());
         samples.gauge("bellwether_backup_failing",
-                "Whether backup uploads fail, are overdue or were stopped by a recovery, or the backup chain is broken.",
-                note != null && note.health(store.cluster().id()).isFailure());
+                "Whether backup uploads fail, are overdue or were stopped by a recovery, the backup chain is broken, or a key file is wrong.",
+                note != null && note.health(store).isFailure());
         samples.gauge("bellwether_backup_chain_broken",
                 "Whether the backups lack objects or entries, and no new full backup is verified yet.",
                 note != null && note.isChainBroken());
@@ -167,6 +174,11 @@ final class NodeSampler {
         samples.gauge("bellwether_cluster_file_out_of_sync",
                 "Whether this node's cluster file is invalid, rejected, outdated or being applied.",
                 isClusterFileOutOfSync.getAsBoolean());
+        for (var check : SelfCheck.values()) {
+            samples.gauge("bellwether_self_check_failing",
+                    "Whether this node lacks something that a restart, a replacement or a restore needs.",
+                    isCheckFailing.test(check), "check", check.label());
+        }
         // The others only know what the leader has told them.
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);

@@ -69,6 +69,7 @@ class ArchitectureTest {
             module("disk").outside(JDK, SLF4J),
             module("memory").uses("api").outside(JDK),
             module("text").outside(JDK),
+            module("checks").uses("api").outside(JDK),
             module("log").uses("disk", "raft", "api").outside(JDK, SLF4J),
             module("storage").uses("memory").uses("disk", "fields", "api").outside(JDK),
             module("storage.rocksdb").uses("memory").uses("storage", "disk", "fields", "api")
@@ -195,7 +196,7 @@ class ArchitectureTest {
             module("archive.backups.format")
                     .uses("archive.backups.store", "text", "storage", "raft", "api")
                     .outside(JDK, JDK_SECURITY),
-            module("archive.backups").uses("memory")
+            module("archive.backups").uses("checks").uses("memory")
                     .uses("archive.backups.format", "archive.backups.store", "node.state",
                             "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
@@ -210,7 +211,7 @@ class ArchitectureTest {
                             SLF4J,
                             "io.avaje.."),
             module("frontend.json").outside(JDK, "io.avaje.."),
-            module("frontend.tls").uses("text", "frontend.security", "api")
+            module("frontend.tls").uses("checks").uses("text", "frontend.security", "api")
                     .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
             module("frontend").uses("request")
                     .uses("frontend.connections", "frontend.security", "frontend.tls", "api")
@@ -218,13 +219,13 @@ class ArchitectureTest {
             module("frontend.client").uses("frontend.tls", "api").outside(JDK),
             module("http.exchange").uses("frontend.connections", "frontend.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("http.routes").uses("frontend.json", "frontend")
+            module("http.routes").uses("checks").uses("frontend.json", "frontend")
                     .uses("archive.backups", "archive.importing", "archive.resp", "redis",
                             "redis.glob", "redis.toolkit")
                     .uses("http.exchange", "frontend.client", "frontend.tls", "frontend.security",
                             "frontend.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("http").uses("memory").uses("frontend")
+            module("http").uses("checks").uses("memory").uses("frontend")
                     .uses("http.routes", "http.exchange", "frontend.connections",
                             "frontend.security", "frontend.tls", "api")
                     .outside(JDK, NETTY),
@@ -270,7 +271,7 @@ class ArchitectureTest {
                             JDK,
                             SLF4J,
                             NETTY),
-            module("server.metrics").uses("memory")
+            module("server.metrics").uses("checks").uses("memory")
                     .uses("node.requests", "node.redelivery", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
@@ -295,7 +296,7 @@ class ArchitectureTest {
                     .outside(JDK, SLF4J),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
                     "frontend.security", "frontend.tls", "api").outside(JDK, SLF4J),
-            module("server").uses("server.declared", "node.bootstrap").uses("memory")
+            module("server").uses("checks").uses("server.declared", "node.bootstrap").uses("memory")
                     .uses("node.redelivery", "legacy", "node.writes")
                     .uses("archive.exporting", "archive.backups", "http.exchange",
                             "resp.statistics")
@@ -349,7 +350,7 @@ class ArchitectureTest {
                     .outside("com.sun.net.httpserver"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "frontend.tls"),
-            commands("cli.serve").uses("memory", "archive.resp")
+            commands("cli.serve").uses("checks").uses("memory", "archive.resp")
                     .uses("node.bootstrap", "server.declared", "server.offline", "archive.backups",
                             "archive.backups.format", "archive.backups.store", "raft")
                     .uses("server", "server.folder", "server.config", "frontend.tls",

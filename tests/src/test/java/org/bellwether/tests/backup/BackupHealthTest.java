@@ -97,6 +97,40 @@ class BackupHealthTest extends SingleNodeFixture {
     }
 
     @Test
+    void lostKeyFailsTheBackups_untilANewKeyIsScheduled() throws Exception {
+        var key = Files.writeString(dir.resolve("key"), "k".repeat(32));
+        try (var _ = start(1 << 30)) {
+            schedule(RARELY + " --key-file " + key);
+            Files.delete(key);
+            awaitFailure("cannot read the key file " + key);
+            Files.writeString(key, "short");
+            awaitFailure("random characters");
+            Files.writeString(key, "x".repeat(32));
+            awaitFailure("the schedule began with the key");
+            var metrics = http("GET", "/metrics");
+            assertSays("\nbellwether_backup_failing 1", metrics);
+            assertSays("\nbellwether_self_check_failing{check=\"backup_key\"} 1", metrics);
+
+            // The uploads go on, so a copy of the key restores every write.
+            write("with the first key");
+            bell(Exit.NO, "backups");
+            var copy = Files.writeString(dir.resolve("copy"), "k".repeat(32));
+            assertSays(", 1 keys", restore(Exit.OK, "--key-file " + copy));
+
+            var next = Files.writeString(dir.resolve("next"), "n".repeat(32));
+            schedule(RARELY + " --key-file " + next);
+            write("with the next key");
+            bell(Exit.OK, "backups");
+            assertSays(", 2 keys", restore(Exit.OK, "--key-file " + next));
+        }
+    }
+
+    private void awaitFailure(String reason) {
+        Await.until(reason, () -> Typed.run("backups", "--node", Restores.address(port).toString())
+                .contains(reason));
+    }
+
+    @Test
     void stopUploadsEveryAcknowledgedWrite() throws Exception {
         var acknowledged = new AtomicInteger();
         Restores restores;

@@ -108,6 +108,8 @@ class AlertRulesTest {
                 fires("ImportBlocksWrites", "bellwether_importing", "1",
                         WRITES.formatted("refused"), RISING),
                 fires("ClusterFileOutOfSync", "bellwether_cluster_file_out_of_sync", "1"),
+                fires("SelfCheckFails", "bellwether_self_check_failing{check=\"join\"}", "1"),
+                fires("", "bellwether_self_check_failing{check=\"join\"}", "1+0x5 0+0x24"),
                 fires("OverMaxmemory", "bellwether_stored_bytes", "2",
                         "bellwether_stored_limit_bytes", "1"),
                 fires("BackupOld", "bellwether_backup_age_seconds", "7200",

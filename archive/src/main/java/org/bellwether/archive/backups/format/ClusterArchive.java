@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -118,7 +119,23 @@ public final class ClusterArchive {
         return listing.endingAt(ends.stream().reduce(listing.end(), ArchiveEnd::max));
     }
 
+    /// Whether there is a checked backup of this entry or a later one. It does not list the log.
+    public boolean hasBackupFrom(long index) throws IOException {
+        var isFound = new AtomicBoolean();
+        store.list(folder, "full-", "", (name, _) -> {
+            var marked = FullBackup.markedBy(name);
+            if (marked != null && marked.index() >= index) isFound.set(true);
+        });
+        return isFound.get();
+    }
+
     // Writing.
+
+    /// Begins an object and discards it. That fails in a read-only directory, and sends nothing to
+    /// a bucket. After a crash, [#deleteUnfinished] removes the rest.
+    public void tryCreating() throws IOException {
+        store.create(folder, "full-trial").close();
+    }
 
     /// Uploads a backup, reads it back, and marks it as checked.
     public void add(FullBackup backup, ContentWriter<OutputStream> tables) throws IOException {

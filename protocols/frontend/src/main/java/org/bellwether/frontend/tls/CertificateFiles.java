@@ -26,10 +26,17 @@ public final class CertificateFiles {
     private final Path certificateFile;
     private final Path keyFile;
     private volatile Loaded loaded;
-    private volatile @Nullable String warning;
+    private volatile @Nullable String problem;
 
     /// @param content of both files
-    private record Loaded(List<String> content, ServerIdentity identity, Instant end) {}
+    private record Loaded(List<String> content, ServerIdentity identity, Instant start,
+            Instant end) {
+        /// A short-lived certificate is always near its end, so a quarter of its lifetime suffices.
+        boolean isRenewalOverdue(Instant now) {
+            return now.plus(WARNING_TIME).isAfter(end)
+                    && now.plus(Duration.between(start, end).dividedBy(4)).isAfter(end);
+        }
+    }
 
     /// @param certificateFile PEM: the certificate, then those of intermediate authorities
     /// @param keyFile         PEM, without a passphrase; it may be the same file
@@ -44,28 +51,26 @@ public final class CertificateFiles {
         return loaded.identity();
     }
 
-    @Nullable
-    String warning() {
-        return warning;
+    /// Fails with the problem that the last [#reload] has found.
+    void check() throws IOException {
+        var found = problem;
+        if (found != null) throw new IOException(found);
     }
 
     /// Called on one thread at a time, off the event loop.
     void reload(long nowMillis) {
-        String problem;
         try {
             var content = read();
             if (!content.equals(loaded.content())) {
                 loaded = load(content);
                 log.info("loaded the new certificate in {}", certificateFile);
             }
-            problem = Instant.ofEpochMilli(nowMillis).plus(WARNING_TIME).isAfter(loaded.end())
+            problem = loaded.isRenewalOverdue(Instant.ofEpochMilli(nowMillis))
                     ? "the certificate in " + certificateFile + " is valid until " + loaded.end()
                     : null;
         } catch (IOException unfit) {
             problem = unfit.getMessage() + "; the earlier certificate stays in use";
         }
-        if (problem != null && !problem.equals(warning)) log.warn("{}", problem);
-        warning = problem;
     }
 
     private List<String> read() throws IOException {
@@ -90,6 +95,7 @@ public final class CertificateFiles {
                         + " does not belong to the first certificate in " + certificateFile);
             }
             return new Loaded(content, serve(key, chain.toArray(X509Certificate[]::new)),
+                    chain.getFirst().getNotBefore().toInstant(),
                     chain.getFirst().getNotAfter().toInstant());
         } catch (GeneralSecurityException unsupported) {
             throw new IOException("cannot sign with the " + key.getAlgorithm() + " key in "

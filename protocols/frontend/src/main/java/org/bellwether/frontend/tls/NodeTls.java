@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import org.bellwether.api.NodeId;
+import org.bellwether.checks.CheckProbe;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +45,10 @@ public final class NodeTls {
         return files;
     }
 
-    /// Returns what is wrong with the operator's certificate; null if nothing is.
-    public @Nullable String warning() {
+    /// Returns the check of the operator's certificate; null if there is none.
+    public @Nullable CheckProbe certificateProbe() {
         var served = files;
-        return served == null ? null : served.warning();
+        return served == null ? null : served::check;
     }
 
     /// Follows the settings, with a new certificate if they need one. That takes some tenths of a second the first time, so

@@ -23,6 +23,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.importing.ImportState;
+import org.bellwether.checks.CheckFailure;
 import org.bellwether.frontend.AnnouncedPorts;
 import org.bellwether.frontend.connections.ProcessUsage;
 import org.bellwether.http.exchange.BadRequest;
@@ -41,6 +42,7 @@ public final class ClusterRoutes {
     private final NodeSecurity security;
     private Map<String, Long> memoryLimits = Map.of();
     private Supplier<List<String>> nodeWarnings = List::of;
+    private Supplier<List<CheckFailure>> failedChecks = List::of;
     private boolean isStopping;
 
     public ClusterRoutes(KeyValueStore store, NodeSecurity security) {
@@ -60,6 +62,10 @@ public final class ClusterRoutes {
     /// @param limits in bytes, by name
     public void reportMemory(Map<String, Long> limits) {
         memoryLimits = limits;
+    }
+
+    public void reportFailedChecks(Supplier<List<CheckFailure>> failures) {
+        failedChecks = failures;
     }
 
     public void reportWarnings(Supplier<List<String>> warnings) {
@@ -103,20 +109,21 @@ public final class ClusterRoutes {
 
     private void cluster(Exchange exchange) {
         var view = store.cluster();
+        boolean isAdmin = exchange.store().access().isAdmin();
         exchange.answer(new JsonObject().with("cluster_id", view.id()).with("term", view.term())
                 .with("leader", view.leader()).with("voters_target", view.votersTarget())
                 .with("lease_reads", view.leaseReads())
                 .with("failures_tolerated", view.failuresTolerated())
                 .with("members",
                         view.members().stream().map(peer -> member(view.leader(), peer)).toList())
-                .with("rules", rules(view.rules())).with("warnings", warnings(view))
+                .with("rules", rules(view.rules())).with("warnings", warnings(view, isAdmin))
                 .with("security", securityMode()).with("write_limit", writeLimit())
-                .withPresent("import", importSummary(exchange.store().access().isAdmin()))
+                .withPresent("import", importSummary(isAdmin))
                 .withPresent("backup", ScheduleRoutes.summary(store))
                 .withPresent("memory", memory()).reply());
     }
 
-    private List<String> warnings(ClusterView view) {
+    private List<String> warnings(ClusterView view, boolean isAdmin) {
         var warnings = new ArrayList<>(view.warnings());
         warnings.addAll(nodeWarnings.get());
         warnings.addAll(SettingsRoutes.warnings(store.settings()));
@@ -133,8 +140,8 @@ public final class ClusterRoutes {
         }
         var ofBackups = ScheduleRoutes.warning(store);
         if (ofBackups != null) warnings.add(ofBackups);
-        var ofCertificate = security.tls().warning();
-        if (ofCertificate != null) warnings.add(ofCertificate);
+        for (var failure : failedChecks.get())
+            warnings.add(isAdmin ? failure.description() : failure.summary());
         var settings = security.cluster().settings();
         if (settings != null && settings.authorities().size() > 1)
             warnings.add(SecurityRoutes.PREPARED);

@@ -11,6 +11,8 @@ import org.bellwether.archive.backups.BackupHealth;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.BackupSchedule;
+import org.bellwether.checks.CheckFailure;
+import org.bellwether.checks.SelfCheck;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -102,14 +104,17 @@ public final class ScheduleRoutes {
                 .with("next_backup", time(last == 0 ? 0 : note.schedule().nextAfter(last)))
                 .with("log_until", time(note.number(Field.LOG_TIME)))
                 .with("last_gap", time(note.number(Field.GAP)))
-                .with("health", note.health(cluster.id()).label())
+                .with("health", note.health(store).label())
                 .with("syncing", note.canSync(store.clusterMillis()) ? note.isSyncing() : null)
+                .with("warnings", note.failuresOf(SelfCheck.BACKUP_LOCATION, store).stream()
+                        .map(CheckFailure::description).toList())
                 .with("error", errorOf(note)).reply();
     }
 
     /// Clients that do not know `health` learn of a broken chain here.
-    private static @Nullable String errorOf(BackupNote note) {
-        if (!note.error().isEmpty()) return note.error();
+    private @Nullable String errorOf(BackupNote note) {
+        var problem = note.problem(store);
+        if (!problem.isEmpty()) return problem;
         return note.isChainBroken() ? "the uploader: " + BackupHealth.BROKEN.warning() : null;
     }
 
@@ -126,14 +131,14 @@ public final class ScheduleRoutes {
                         ? null
                         : note.age(store.clusterMillis()).toMillis())
                 .with("in_progress", note.isInProgress())
-                .with("health", note.health(store.cluster().id()).label());
+                .with("health", note.health(store).label());
     }
 
     /// Returns a warning for `/v1/cluster`, or null. All users read it, so it names no location.
     static @Nullable String warning(KeyValueStore store) {
         var note = BackupNote.of(store.settings());
         if (note == null) return null;
-        var health = note.health(store.cluster().id());
+        var health = note.health(store);
         return health == BackupHealth.HEALTHY ? null : health.warning();
     }
 }

@@ -263,7 +263,7 @@ final class InfoCommand {
         line("rdb_bgsave_in_progress", backups != null && backups.isInProgress() ? 1 : 0);
         line("rdb_last_save_time", SaveCommands.lastSaveSeconds(backups));
         line("rdb_last_bgsave_status",
-                backups != null && backups.health(server.store().cluster().id()).isFailure()
+                backups != null && backups.health(server.store()).isFailure()
                         ? "err"
                         : "ok");
         line("aof_enabled", 1);
