@@ -114,11 +114,11 @@ final class Bell {
         if (typed.isEmpty() || !typed.getFirst().equals(name(ServeCommand.class))
                 || typed.contains("--help") || typed.contains("-h"))
             return args;
-        var sources = new OptionSources(
-                Objects.requireNonNull(line.getSubcommands().get(typed.getFirst()))
-                        .getCommandSpec(),
-                System.getenv());
+        var serve = Objects.requireNonNull(line.getSubcommands().get(typed.getFirst()));
+        var sources = new OptionSources(serve.getCommandSpec(), System.getenv());
         var all = sources.complete(typed);
+        serve.<ServeCommand>getCommand().checkNextStartWith(
+                () -> sources.isRepeatable(typed) ? sources.complete(typed) : all);
         var warning = sources.warning();
         if (warning != null) line.getErr().println("bell: " + warning);
         return all.toArray(String[]::new);

@@ -52,17 +52,23 @@ public final class PasswordFile {
     ///
     /// @throws Failure if it is too short, or as [#spellings]
     public static String newPassword(Path file) {
+        var spellings = spellingsOfNew(file);
+        if (spellings.size() > 1) {
+            System.err.println("bell: the password in " + file + " has spaces or quotes around it;"
+                    + " they are a part of it, and clients must send them");
+        }
+        return spellings.getFirst();
+    }
+
+    /// Like [#spellings], for a password that a user will get.
+    static List<String> spellingsOfNew(Path file) {
         var spellings = spellings(file);
         try {
             Secrets.requireFit(spellings.getFirst());
         } catch (IllegalArgumentException unfit) {
             throw new Failure(Exit.USAGE, file + ": " + unfit.getMessage());
         }
-        if (spellings.size() > 1) {
-            System.err.println("bell: the password in " + file + " has spaces or quotes around it;"
-                    + " they are a part of it, and clients must send them");
-        }
-        return spellings.getFirst();
+        return spellings;
     }
 
     /// Returns the password for Redis ports, which may also be bytes that are no text.

@@ -1,7 +1,9 @@
 package org.bellwether.cli.options;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
@@ -32,6 +34,26 @@ public final class SecretFiles {
     /// Returns null if there is none.
     public @Nullable String adminPassword() {
         return adminPasswordFile == null ? null : PasswordFile.newPassword(adminPasswordFile);
+    }
+
+    /// Checks that an empty node could start with these files, and join the cluster.
+    ///
+    /// @param authorities of the cluster
+    /// @param joins       whether `--join` is set, with which each empty node reads the password
+    public void checkAgainst(List<Authority> authorities, boolean joins) {
+        if (caKeyFile == null) return;
+        if (!isStream(caKeyFile) && !authorities.contains(readAuthority(caKeyFile))) {
+            throw new Failure(Exit.USAGE, authorities.isEmpty()
+                    ? "the cluster is insecure, so --ca-key-file must not be set"
+                    : caKeyFile + " has another CA than the cluster");
+        }
+        if (joins && adminPasswordFile != null && !isStream(adminPasswordFile))
+            PasswordFile.spellingsOfNew(adminPasswordFile);
+    }
+
+    /// Whether this is a pipe or a terminal, which gives its content only once.
+    public static boolean isStream(Path file) {
+        return Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
     }
 
     public static Authority readAuthority(Path file) {

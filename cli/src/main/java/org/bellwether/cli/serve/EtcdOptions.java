@@ -5,6 +5,7 @@ import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.PemFiles;
+import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.etcd.EtcdPort;
@@ -43,6 +44,13 @@ final class EtcdOptions {
         } catch (TypeConversionException | IllegalArgumentException malformed) {
             throw new Failure(Exit.USAGE, "--etcd: " + malformed.getMessage());
         }
+    }
+
+    /// @throws Failure if the address or the file of the CAs is invalid
+    void check() {
+        if (address(null) != null && clientAuthorities != null
+                && !SecretFiles.isStream(clientAuthorities))
+            PemFiles.certificates(clientAuthorities);
     }
 
     /// @param address null for none

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.cli.options.Flags;
+import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -93,6 +94,12 @@ public final class OptionSources {
             if (typedValue(typed, name) == null) addOption(name, setting, all);
         });
         return all;
+    }
+
+    /// Whether [#complete] can be called again, which it cannot if the file is a pipe.
+    public boolean isRepeatable(List<String> typed) {
+        var file = configFile(typed);
+        return file == null || !SecretFiles.isStream(file);
     }
 
     private @Nullable Path configFile(List<String> typed) {

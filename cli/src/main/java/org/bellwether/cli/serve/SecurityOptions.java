@@ -6,6 +6,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.cli.client.Credentials;
 import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.options.NodeUrl;
@@ -77,6 +78,17 @@ public final class SecurityOptions {
         } catch (IOException unfit) {
             throw new Failure(Exit.USAGE, String.valueOf(unfit.getMessage()));
         }
+    }
+
+    /// Loads a certificate that the running node does not watch itself.
+    void checkRestartOf(SecurityOptions running) {
+        if (!Objects.equals(certificateFile, running.certificateFile)
+                || !Objects.equals(keyFile, running.keyFile))
+            config();
+    }
+
+    SecretFiles secrets() {
+        return secrets;
     }
 
     /// Whether `--new` creates a secure cluster.

@@ -7,6 +7,7 @@ import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.DuplicateNodeException;
@@ -24,12 +25,14 @@ import org.bellwether.cli.options.Listeners;
 import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.options.RespReads;
+import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.options.Sizes;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.options.Voters;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.frontend.security.Authority;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.HeapSizer;
@@ -207,6 +210,7 @@ public final class ServeCommand implements Runnable {
     /// The data folder and the address for Redis clients, from the options or the defaults.
     private Path dir = Path.of("");
     private RespAddress resp = new RespAddress(Addresses.DEFAULT_RESP);
+    private @Nullable NextStart nextStart;
 
     @Override
     public void run() {
@@ -235,7 +239,28 @@ public final class ServeCommand implements Runnable {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
-    private void serve(Logger log, LogOutput output) throws StartException {
+    /// Lets the node check its next start while it runs.
+    ///
+    /// @param arguments reads the configuration file again, and returns `serve` with all options
+    public void checkNextStartWith(Supplier<List<String>> arguments) {
+        nextStart = new NextStart(this, arguments);
+    }
+
+    /// @throws Failure if these options, or a file that they name, would stop the node's next start
+    void checkRestartOf(ServeCommand running) {
+        checkCombination();
+        security.checkRestartOf(running.security);
+        etcd.check();
+        if (respPasswordFile != null && !SecretFiles.isStream(respPasswordFile))
+            PasswordFile.ofPorts(respPasswordFile);
+    }
+
+    /// @throws Failure if an empty node with these options could not join a cluster with these CAs
+    void checkJoin(List<Authority> authorities) {
+        security.secrets().checkAgainst(authorities, !join.isEmpty());
+    }
+
+    private void checkCombination() {
         if (fresh && !join.isEmpty())
             throw new Failure(Exit.USAGE,
                     "--new creates a cluster, and --join joins one; use only one of them");
@@ -245,6 +270,10 @@ public final class ServeCommand implements Runnable {
                     + " `bell voters N` changes the target of an existing cluster");
         }
         rejoining.check(!join.isEmpty());
+    }
+
+    private void serve(Logger log, LogOutput output) throws StartException {
+        checkCombination();
         dir = folder();
         try (var owner = FolderOwner.keep(dir)) {
             if (owner.user() != null) {
@@ -290,6 +319,7 @@ public final class ServeCommand implements Runnable {
         if (host != null) ListenHost.remember(dir, host);
         bootstrap.watchClusterFile(server);
         HeapSizer.start();
+        if (nextStart != null) nextStart.addChecksTo(server);
         rejoining.started(server);
         var signals = StopSignals.install();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {

@@ -1,0 +1,78 @@
+package org.bellwether.cli.serve;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.bellwether.checks.SelfCheck;
+import org.bellwether.cli.options.Flags;
+import org.bellwether.cli.options.WholeNumbers;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.server.Server;
+import picocli.CommandLine;
+
+/// Checks, while a node runs, the options and files that its next start would find.
+final class NextStart {
+    private final ServeCommand running;
+    private final Supplier<List<String>> arguments;
+    private List<String> parsedArguments = List.of();
+    private ServeCommand parsed;
+
+    /// @param arguments reads the configuration file again, and returns `serve` with all options
+    NextStart(ServeCommand running, Supplier<List<String>> arguments) {
+        this.running = running;
+        this.arguments = arguments;
+        this.parsed = running;
+    }
+
+    void addChecksTo(Server server) {
+        server.addSelfCheck(SelfCheck.RESTART, this::checkRestart);
+        server.addSelfCheck(SelfCheck.JOIN, () -> checkJoin(server.authorities()));
+    }
+
+    void checkRestart() throws IOException {
+        try {
+            options().checkRestartOf(running);
+        } catch (Failure refused) {
+            throw new IOException(refused.getMessage(), refused);
+        }
+    }
+
+    /// @param authorities of the cluster
+    void checkJoin(List<Authority> authorities) throws IOException {
+        try {
+            lastValidOptions().checkJoin(authorities);
+        } catch (Failure refused) {
+            throw new IOException(refused.getMessage(), refused);
+        }
+    }
+
+    private synchronized ServeCommand lastValidOptions() {
+        try {
+            return options();
+        } catch (Failure reportedForTheRestart) {
+            return parsed;
+        }
+    }
+
+    /// Parsing takes milliseconds, so it is repeated only after a change.
+    private synchronized ServeCommand options() {
+        var current = arguments.get();
+        if (!current.equals(parsedArguments)) parsed = parse(current);
+        parsedArguments = current;
+        return parsed;
+    }
+
+    private static ServeCommand parse(List<String> arguments) {
+        var line = new CommandLine(new ServeCommand()).setExpandAtFiles(false);
+        WholeNumbers.register(line);
+        Flags.register(line);
+        try {
+            line.parseArgs(arguments.stream().skip(1).toArray(String[]::new));
+            return line.getCommand();
+        } catch (CommandLine.ParameterException invalid) {
+            throw new Failure(Exit.USAGE, String.valueOf(invalid.getMessage()));
+        }
+    }
+}
