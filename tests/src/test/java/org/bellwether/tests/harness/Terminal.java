@@ -42,7 +42,7 @@ public final class Terminal implements AutoCloseable {
         var program = Files.writeString(dir.resolve("bell"), """
                 #!/usr/bin/env bash
                 case "$1 $*" in
-                  dev* | check* | recover* | *--node*) ;;
+                  dev* | check* | recover* | *" ca create "* | *--node*) ;;
                   lock* | elect*) set -- "$1" --node %2$s "${@:2}" ;;
                   restore*) set -- "$@" --http %2$s --peer %3$s ;;
                   *) set -- "$@" --node %2$s ;;
