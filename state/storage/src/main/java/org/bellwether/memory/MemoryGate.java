@@ -8,6 +8,8 @@ public final class MemoryGate {
     /// After this time, the requests that hold the memory probably wait for this one. It then passes,
     /// and the exhausted account rejects some of them.
     private static final long DEADLOCK_NANOS = 5 * MemoryAccount.PATIENCE_NANOS;
+    /// The same while work is running, because other work can follow it without a pause.
+    private static final long STARVATION_NANOS = 20 * MemoryAccount.PATIENCE_NANOS;
 
     private final MemoryAccount account;
     private boolean isClosed;
@@ -35,12 +37,13 @@ public final class MemoryGate {
             closedNanos = nowNanos;
             account.waits++;
         }
-        boolean isOverdue = isAlone && nowNanos - closedNanos >= (account.claimedBytes.get() == 0
-                ? MemoryAccount.PATIENCE_NANOS
-                : BUSY_PATIENCE_NANOS);
+        boolean isIdle = account.claimedBytes.get() == 0;
+        long waitedNanos = nowNanos - closedNanos;
+        boolean isOverdue = isAlone
+                && waitedNanos >= (isIdle ? MemoryAccount.PATIENCE_NANOS : BUSY_PATIENCE_NANOS);
         // If no other request holds much, waiting frees nothing.
         boolean mayOverdraw = !account.isExhaustedBy(bytes) || !account.holdsLargeRequests()
-                || account.claimedBytes.get() == 0 && nowNanos - closedNanos >= DEADLOCK_NANOS;
+                || waitedNanos >= (isIdle ? DEADLOCK_NANOS : STARVATION_NANOS);
         isClosed = !fits && !(isOverdue && mayOverdraw);
         return !isClosed;
     }

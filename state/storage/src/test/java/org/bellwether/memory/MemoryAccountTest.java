@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +30,15 @@ class MemoryAccountTest {
         assertFalse(claim.tryHold(mib * MIB));
         assertNull(claim.rejection("write", 0));
         return claim;
+    }
+
+    @Test
+    void aRequestPassesTheGateEvenIfOtherWorkNeverEnds() {
+        clientBytes = 150 * MIB;
+        new MemoryClaim(account).hold(10 * MIB);
+        assertFalse(gate.admits(60 * MIB, true, 0));
+        assertFalse(gate.admits(60 * MIB, true, Duration.ofSeconds(59).toNanos()));
+        assertTrue(gate.admits(60 * MIB, true, Duration.ofSeconds(60).toNanos()));
     }
 
     @Test
