@@ -73,11 +73,15 @@ public final class LongValueQuota {
 
         /// Asks for memory, unless this reservation has as much or waits for it.
         ///
-        /// @param onReserved run later, if this method returns false
+        /// @param onReserved run later in place of an earlier one, if this method returns false
         /// @return whether the memory is reserved
         public boolean reserve(long wanted, Runnable onReserved) {
             if (closed) return true;
-            if (wanted <= bytes) return memory.longValues().isGranted(this);
+            if (wanted <= bytes) {
+                if (memory.longValues().isGranted(this)) return true;
+                reserved = onReserved;
+                return false;
+            }
             release();
             bytes = Math.max(wanted, totalBytesMax() / SMALLEST_PART);
             open.add(this);

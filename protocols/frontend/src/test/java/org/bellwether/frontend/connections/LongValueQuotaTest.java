@@ -76,6 +76,18 @@ class LongValueQuotaTest {
     }
 
     @Test
+    void aRequestThatArrivesBeforeItsMemoryContinuesInTheStore() {
+        var first = new Connection();
+        assertTrue(first.reserve("first", 600));
+        var request = new Connection().quota.newReservation();
+        assertFalse(request.reserve(600, () -> granted.add("socket")));
+        request.shrinkTo(600);
+        assertFalse(request.reserveForStore(500, () -> granted.add("store")));
+        first.quota.close();
+        assertEquals(List.of("store"), granted);
+    }
+
+    @Test
     void aRequestInTheStoreKeepsItsMemoryAfterItsClientHasGone() {
         var gone = new Connection();
         var write = gone.quota.newReservation();
