@@ -438,7 +438,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private ReplyMemory memoryFor(HttpCall request) {
-        return new ReplyMemory(server.port().memory(), () -> request.reservationIn(longValues));
+        return new ReplyMemory(server.port().memory(), this,
+                () -> request.reservationIn(longValues));
     }
 
     private void releaseLongValue(HttpCall request) {
@@ -546,7 +547,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         if (Math.min(silence, sinceWritable) > idleMax.toNanos() && !waitsForNode
                 && !bodyAwaitsLogin) {
             var _ = context().close();
-        } else if (responses.heldBytes() > 0 && !channel().isWritable()
+        } else if (responses.isStreaming() && !channel().isWritable()
                 && sinceWritable > timeouts.linger().toNanos()
                 && server.port().memory().isScarce()) {
             // Other streams wait for this memory.

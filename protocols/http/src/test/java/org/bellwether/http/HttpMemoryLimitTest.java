@@ -8,6 +8,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +85,29 @@ class HttpMemoryLimitTest {
         assertTrue(served >= greedy.size(), "only " + served);
         TestServer.await("nothing to be held", () -> server.heldBytes() == 0);
         assertEquals(LARGE, other.get("/v1/kv/large").read().body());
+    }
+
+    @Test
+    void watchersGetLargeEventsWhileIdleClientsHoldHalfOfTheMemory() throws Exception {
+        for (int i = 0; i < 3; i++)
+            greedy().get("/v1/watch?key=k").skipThrough("ready");
+        server.holdBytes(HELD_MAX / 2 + MIB);
+        assertEquals(201, other.put("/v1/kv/k", "v".repeat(40_000) + "last").read().status());
+        for (var watcher : greedy)
+            watcher.skipThrough("vlast");
+    }
+
+    @Test
+    void largeRequestIsReceivedWhileSmallerWritesAlwaysWait() throws Exception {
+        var isBusy = new AtomicBoolean(true);
+        var smaller = new Command.Put(Bytes.utf8("smaller"), Bytes.wrap(new byte[20_000]));
+        for (int i = 0; i < 100; i++)
+            server.writeWhile(isBusy::get, smaller);
+        try {
+            assertEquals(201, server.put("/v1/kv/k", LARGE).statusCode());
+        } finally {
+            isBusy.set(false);
+        }
     }
 
     /// Applies even if there is enough memory for all clients.

@@ -113,6 +113,16 @@ final class RawClient implements AutoCloseable {
         assertEquals("", line());
     }
 
+    /// Reads up to the end of the first such text.
+    void skipThrough(String text) throws IOException {
+        var read = new StringBuilder();
+        while (read.indexOf(text, read.length() - text.length()) < 0) {
+            int b = in.read();
+            if (b < 0) throw new EOFException("the server closed before '" + text + "'");
+            read.append((char) b);
+        }
+    }
+
     private int chunkSize() throws IOException {
         return Integer.parseInt(line(), 16);
     }

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Command;
@@ -32,6 +33,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.frontend.connections.ClientQuota;
+import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.loop.NettyLoop;
 import org.bellwether.frontend.security.ClusterSecurity;
@@ -213,6 +216,22 @@ final class TestServer implements AutoCloseable {
             http.port().memory().hasRoom(Long.MAX_VALUE / 2);
             return http.port().memory().bytes();
         }, loops.next()).join();
+    }
+
+    /// Takes memory for good, as idle clients of any port do.
+    void holdBytes(long bytes) {
+        CompletableFuture.runAsync(() -> new ClientQuota(http.port().memory(), 0).add(bytes),
+                loops.next()).join();
+    }
+
+    /// Adds a client that repeats a write without any pause.
+    void writeWhile(BooleanSupplier goesOn, Command command) {
+        if (!loops.next().inEventLoop()) {
+            loops.next().execute(() -> writeWhile(goesOn, command));
+        } else if (goesOn.getAsBoolean()) {
+            new ClientWrites(http.writes(), () -> {}).write(command, Ack.QUORUM, HANG,
+                    _ -> writeWhile(goesOn, command));
+        }
     }
 
     void retire() {

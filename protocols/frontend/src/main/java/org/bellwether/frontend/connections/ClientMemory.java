@@ -20,6 +20,7 @@ public final class ClientMemory {
     private final long bytesMax;
     private final Iterable<? extends Client> clients;
     private final ReadPermit turns = new ReadPermit();
+    private final ReadPermit streamTurns = new ReadPermit();
     private SharedMemory shared = new SharedMemory(Long.MAX_VALUE);
     private long bytes;
     private long recountedNanos = System.nanoTime();
@@ -114,6 +115,11 @@ public final class ClientMemory {
         return fits(more) || recountIfDue() && fits(more);
     }
 
+    /// Whether `more` bytes would leave a quarter of the memory free.
+    public boolean hasAmpleRoom(long more) {
+        return hasRoom(more + Math.min(bytesMax, shared.bytesMax()) / 4);
+    }
+
     private boolean recountIfDue() {
         long now = System.nanoTime();
         if (now - recountedNanos < RECOUNT_INTERVAL_NANOS) return false;
@@ -142,6 +148,16 @@ public final class ClientMemory {
 
     void endReadOn(Client client) {
         turns.onRepliesRead(client);
+    }
+
+    /// Whether a stream may send a large piece; otherwise it drops the piece, and retries later.
+    /// Idle clients can keep memory scarce for any time, so streams then [take turns][ReadPermit].
+    public boolean maySendLargePiece(Client client) {
+        if (!isScarce()) return true;
+        if (!streamTurns.tryTake(client, System.nanoTime())) return false;
+        // The turn ends as soon as the client has read this piece.
+        streamTurns.onRepliesRead(client);
+        return true;
     }
 
     /// Whether so little memory is free that the reply to a read would probably not fit.

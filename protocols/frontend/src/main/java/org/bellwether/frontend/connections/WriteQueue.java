@@ -64,6 +64,8 @@ public final class WriteQueue {
     private final long incompleteBytesMax;
     private long incompleteBytes;
     private final Deque<ClientWrites> paused = new ArrayDeque<>();
+    /// Size of the large writes that were answered while the first paused connection has waited.
+    private long overtakingBytes;
     private boolean checkScheduled;
 
     /// @param memory    of all clients of the port
@@ -155,7 +157,10 @@ public final class WriteQueue {
             write.reply.accept(outcome);
             write.client.answered(write);
             if (!waiting.isEmpty()) startWaiting();
-            if (this == large) resume(1);
+            if (this == large && !paused.isEmpty()) {
+                overtakingBytes += write.bytes;
+                resume(1);
+            }
         }
 
         private void startWaiting() {
@@ -290,8 +295,12 @@ public final class WriteQueue {
     }
 
     private void resume(int countMax) {
-        for (int i = 0; i < countMax && large.waiting.isEmpty() && !paused.isEmpty(); i++)
+        for (int i = 0; i < countMax && !paused.isEmpty(); i++) {
+            // Requests that arrive in one read never pause, and can keep the queue filled for ever.
+            if (!large.waiting.isEmpty() && overtakingBytes < large.bytesMax) return;
+            overtakingBytes = 0;
             paused.removeFirst().resume();
+        }
     }
 
     private void scheduleCheck() {

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the memory for the reply to one request.
 ///
 /// @param reservation of the request, for a long value
-public record ReplyMemory(ClientMemory memory, Supplier<Reservation> reservation) {
+public record ReplyMemory(ClientMemory memory, ClientMemory.Client client,
+        Supplier<Reservation> reservation) {
     /// Replies up to this size are sent even if the memory is full, such as health checks and
     /// errors.
     private static final int ALWAYS_ALLOWED_BYTES = 4096;
@@ -18,6 +19,11 @@ public record ReplyMemory(ClientMemory memory, Supplier<Reservation> reservation
         return bytes <= ALWAYS_ALLOWED_BYTES || memory.hasRoom(bytes)
                 ? null
                 : ProblemResponse.memoryFull(memory.bytesMax());
+    }
+
+    /// See [ClientMemory#maySendLargePiece].
+    public boolean maySendLargePiece() {
+        return memory.maySendLargePiece(client);
     }
 
     /// See [org.bellwether.api.ReadCaller#reserve].

@@ -17,11 +17,11 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
-import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.security.UserStore;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.exchange.Reply;
+import org.bellwether.http.exchange.ReplyMemory;
 import org.jspecify.annotations.Nullable;
 
 /// The body of one watch. It reads the next changes when the client has taken the last ones, so a slow
@@ -36,7 +36,7 @@ final class WatchStream implements Reply.Stream {
     private static final int LARGE_BYTES = 32 * 1024;
 
     private final UserStore store;
-    private final ClientMemory memory;
+    private final ReplyMemory memory;
     private final EventLoop loop;
     private final WatchFormat format;
     private final Function<Result.Changes, byte[]> texts;
@@ -53,7 +53,7 @@ final class WatchStream implements Reply.Stream {
     WatchStream(Exchange exchange, EventLoop loop, WatchFormat format,
             Function<Result.Changes, byte[]> texts) {
         this.store = exchange.store();
-        this.memory = exchange.memoryCheck().memory();
+        this.memory = exchange.memoryCheck();
         this.loop = loop;
         this.format = format;
         this.texts = texts;
@@ -101,7 +101,7 @@ final class WatchStream implements Reply.Stream {
     private void onOutcome(Outcome outcome) {
         switch (outcome) {
             case Outcome.Applied(var result, var _) when bytesOf(result) > LARGE_BYTES
-                    && memory.isScarce() ->
+                    && !memory.maySendLargePiece() ->
                 readLater();
             case Outcome.Applied(Result.Changes changes, var _) -> onChanges(changes);
             case Outcome.Applied(Result.Range page, var _) -> {
