@@ -10,6 +10,7 @@ import org.bellwether.etcd.admin.MaintenanceService;
 import org.bellwether.etcd.keys.KvService;
 import org.bellwether.etcd.keys.LeaseService;
 import org.bellwether.etcd.keys.LockService;
+import org.bellwether.etcd.keys.SharedEvents;
 import org.bellwether.etcd.keys.WatchSession;
 import org.bellwether.etcd.rpc.RpcRoutes;
 import org.bellwether.etcd.rpc.RpcServer;
@@ -28,20 +29,22 @@ public final class EtcdPort {
     public static FrontEnd.Port at(Address address, @Nullable Address advertised,
             List<X509Certificate> clientAuthorities) {
         return new FrontEnd.Port(EtcdTerms.PROTOCOL, address, advertised,
-                host -> new RpcServer(host, routesOf(new EtcdNode(host.store(), host.security())),
-                        clientAuthorities));
+                host -> serverOf(host, clientAuthorities));
     }
 
-    private static RpcRoutes routesOf(EtcdNode node) {
+    private static RpcServer serverOf(FrontEnd.Host host, List<X509Certificate> clientAuthorities) {
+        var node = new EtcdNode(host.store(), host.security());
         var routes = new RpcRoutes();
+        var server = new RpcServer(host, routes, clientAuthorities);
         new KvService(node).addTo(routes);
-        WatchSession.addTo(routes, node);
+        WatchSession.addTo(routes, node,
+                new SharedEvents(host.store(), host.loop(), server.clientPort().memory()));
         new LeaseService(node).addTo(routes);
         new LockService(node).addTo(routes);
         new ClusterService(node).addTo(routes);
         new MaintenanceService(node).addTo(routes);
         new AuthService(node).addTo(routes);
         new ImportService(node).addTo(routes);
-        return routes;
+        return server;
     }
 }

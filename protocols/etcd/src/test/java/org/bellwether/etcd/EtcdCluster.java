@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.bellwether.api.Address;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.frontend.FrontEnd;
+import org.bellwether.frontend.connections.ClientDescriptors;
+import org.bellwether.frontend.connections.SharedMemory;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.tls.NodeTls;
@@ -36,6 +39,11 @@ public final class EtcdCluster implements AutoCloseable {
     }
 
     public EtcdCluster(Path dir, int size, int rulesVersion) throws Exception {
+        this(dir, size, rulesVersion, Long.MAX_VALUE);
+    }
+
+    private EtcdCluster(Path dir, int size, int rulesVersion, long clientBytesMax)
+            throws Exception {
         var loop = loops.next();
         nodes = new LocalCluster(dir, RedisCommands.ALL, size, LocalCluster.STEADY,
                 MaintenanceConfig.DEFAULT, rulesVersion, _ -> new ThreadLoop(loop));
@@ -44,12 +52,30 @@ public final class EtcdCluster implements AutoCloseable {
         for (var node : nodes.nodes()) {
             var port = EtcdPort.at(anyPort, null, List.of()).factory().apply(new FrontEnd.Host(
                     node.node.store(), loop, security, new NodeTls(node.self.id(), List.of())));
+            port.clientPort().share(ClientDescriptors.ofProcess(),
+                    new SharedMemory(clientBytesMax));
             ports.add(port);
             gateways.put(node, new Gateway(port.bind(anyPort, loops.openSockets(0))));
         }
         nodes.awaitReady();
         LocalCluster.await("the version of the rules", () -> nodes.nodes().stream()
                 .allMatch(node -> node.metadata().version() == rulesVersion));
+    }
+
+    /// Returns one node whose clients may use so much memory.
+    static EtcdCluster withClientMemory(Path dir, long bytesMax) throws Exception {
+        return new EtcdCluster(dir, 1, RulesVersion.NEWEST, bytesMax);
+    }
+
+    /// Returns the memory that the clients of the first node use.
+    long clientBytes() {
+        return withPort(port -> port.clientPort().memory().bytes());
+    }
+
+    /// Runs a task with the port of the first node, on its loop.
+    public <T> T withPort(Function<FrontEnd, T> task) {
+        return CompletableFuture.supplyAsync(() -> task.apply(ports.getFirst()), loops.next())
+                .join();
     }
 
     public Gateway gatewayOf(LocalCluster.RunningNode node) {

@@ -40,7 +40,7 @@ public final class Gateway implements AutoCloseable {
         this.address = address;
     }
 
-    Address address() {
+    public Address address() {
         return address;
     }
 

@@ -19,8 +19,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import org.bellwether.api.Address;
 
-/// One gRPC call on a connection of its own. The test decides which bytes each frame has. It has no
-/// flow control, so a call carries less than 64 KiB in each direction.
+/// One gRPC call on a connection of its own. The test decides which bytes each frame has. It sends
+/// less than 64 KiB, and its window for responses opens only as the test reads them.
 final class GrpcStream implements AutoCloseable {
     private static final int ID = 1;
     private static final int PREFIX_BYTES = 5;
@@ -68,24 +68,34 @@ final class GrpcStream implements AutoCloseable {
     }
 
     private void writeFrame(int type, int flags, byte[] payload) throws IOException {
+        writeFrame(type, flags, type == Http2FrameTypes.SETTINGS ? 0 : ID, payload);
+    }
+
+    private void writeFrame(int type, int flags, int stream, byte[] payload) throws IOException {
         var frame = ByteBuffer.allocate(Http2CodecUtil.FRAME_HEADER_LENGTH + payload.length)
                 .putInt((payload.length << Byte.SIZE) | type).put((byte) flags)
-                .putInt(type == Http2FrameTypes.SETTINGS ? 0 : ID).put(payload);
+                .putInt(stream).put(payload);
         socket.getOutputStream().write(frame.array());
     }
 
     /// Waits for the next message.
     byte[] next() throws Exception {
-        return take(ByteBuffer.wrap(take(PREFIX_BYTES)).getInt(1));
+        int length = ByteBuffer.wrap(take(PREFIX_BYTES)).getInt(1);
+        var increment = ByteBuffer.allocate(Integer.BYTES).putInt(PREFIX_BYTES + length).array();
+        writeFrame(Http2FrameTypes.WINDOW_UPDATE, 0, 0, increment);
+        writeFrame(Http2FrameTypes.WINDOW_UPDATE, 0, ID, increment);
+        return take(length);
     }
 
     private byte[] take(int count) throws Exception {
-        while (received.remaining() < count) {
-            assertEquals("", status, "the call has ended before a whole message");
-            readFrame();
-        }
         var bytes = new byte[count];
-        received.get(bytes);
+        for (int i = 0; i < count; i++) {
+            while (!received.hasRemaining()) {
+                assertEquals("", status, "the call has ended before a whole message");
+                readFrame();
+            }
+            bytes[i] = received.get();
+        }
         return bytes;
     }
 

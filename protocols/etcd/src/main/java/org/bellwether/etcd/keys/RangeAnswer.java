@@ -143,7 +143,7 @@ final class RangeAnswer {
         if (items.isEmpty()) return;
         var keys = keysOf(items);
         int bytes = keys.getSerializedSize();
-        boolean isTooMuch = heldBytes + bytes > KEPT_BYTES_MAX || rpc.mustWaitWith(bytes);
+        boolean isTooMuch = heldBytes + bytes > KEPT_BYTES_MAX || rpc.isMemoryScarceFor(bytes);
         if (rest == null && isTooMuch && pages.canReadAgain()) rest = part;
         if (rest != null) {
             restKeys += items.size();

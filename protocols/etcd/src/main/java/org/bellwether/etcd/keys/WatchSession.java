@@ -35,27 +35,33 @@ public final class WatchSession implements Rpc.Receiver {
     private static final int WATCHER_BYTES = 1024;
     /// So many watchers go on at once when the client reads again. Each wakes more of them.
     private static final int WOKEN_MAX = 4;
+    /// Limits the batches of [SharedEvents] that a slow client keeps in memory.
+    private static final int AWAITED_MAX = 4;
 
     final EtcdNode node;
     final Rpc rpc;
+    private final SharedEvents shared;
     private final Map<Long, EtcdWatcher> watchers = new LinkedHashMap<>();
     /// They have changes, which the client is too slow for.
     private final SequencedSet<EtcdWatcher> blocked = new LinkedHashSet<>();
     private final Set<EtcdWatcher> beforeBarrier = new HashSet<>();
     private @Nullable Revision barrier;
+    private int awaitedBatches;
     private boolean awaitsWritable;
     private long nextId;
     private boolean hasLostWatch;
     private boolean hasAllRequests;
 
-    private WatchSession(EtcdNode node, Rpc rpc) {
+    private WatchSession(EtcdNode node, Rpc rpc, SharedEvents shared) {
         this.node = node;
         this.rpc = rpc;
+        this.shared = shared;
     }
 
-    public static void addTo(RpcRoutes routes, EtcdNode node) {
+    public static void addTo(RpcRoutes routes, EtcdNode node, SharedEvents shared) {
         routes.add("etcdserverpb.Watch/Watch", RpcMethod.conversation(
-                WatchRequest.getDefaultInstance(), rpc -> new WatchSession(node, rpc)), "watch");
+                WatchRequest.getDefaultInstance(), rpc -> new WatchSession(node, rpc, shared)),
+                "watch");
     }
 
     @Override
@@ -136,7 +142,7 @@ public final class WatchSession implements Rpc.Receiver {
     }
 
     private static long memoryOf(EtcdWatcher watcher) {
-        return WATCHER_BYTES + 2L * watcher.request.getSerializedSize();
+        return WATCHER_BYTES + 2L * watcher.requestBytes;
     }
 
     private long freeId() {
@@ -202,6 +208,19 @@ public final class WatchSession implements Rpc.Receiver {
 
     // Back-pressure.
 
+    boolean takesEvents() {
+        return rpc.isWritable() && awaitedBatches < AWAITED_MAX;
+    }
+
+    void requestBatch(EventCollector.Wanted wanted, EtcdWatcher watcher) {
+        awaitedBatches++;
+        shared.request(wanted, watcher);
+    }
+
+    void onBatchArrived() {
+        awaitedBatches--;
+    }
+
     void block(EtcdWatcher watcher) {
         blocked.add(watcher);
         wakeBlocked();
@@ -212,7 +231,7 @@ public final class WatchSession implements Rpc.Receiver {
     }
 
     void wakeBlocked() {
-        for (int woken = 0; woken < WOKEN_MAX && rpc.isWritable() && !blocked.isEmpty();)
+        for (int woken = 0; woken < WOKEN_MAX && takesEvents() && !blocked.isEmpty();)
             if (blocked.removeFirst().read()) woken++;
         if (blocked.isEmpty() || awaitsWritable || rpc.isWritable()) return;
         awaitsWritable = true;

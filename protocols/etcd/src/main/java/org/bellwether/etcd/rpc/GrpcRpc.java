@@ -2,12 +2,14 @@ package org.bellwether.etcd.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -16,8 +18,10 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.bellwether.etcd.proto.RangeResponse;
+import org.bellwether.etcd.proto.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
 /// A call on one stream of HTTP/2. Each message follows a byte that tells whether it is compressed, and
@@ -110,6 +114,23 @@ final class GrpcRpc extends Rpc {
     }
 
     @Override
+    boolean isConnected() {
+        return stream.state() != Http2Stream.State.CLOSED && client.channel().isActive();
+    }
+
+    @Override
+    public EventEncoding eventEncoding() {
+        return EventEncoding.PROTOBUF;
+    }
+
+    @Override
+    ByteString frame(WatchResponse head, ByteString events) {
+        var start = ByteBuffer.allocate(PREFIX_BYTES).putInt(1,
+                head.getSerializedSize() + events.size());
+        return ByteString.copyFrom(start).concat(head.toByteString()).concat(events);
+    }
+
+    @Override
     void write(Message response) {
         writeMessage(response, response.getSerializedSize());
     }
@@ -148,8 +169,12 @@ final class GrpcRpc extends Rpc {
     }
 
     private void writeData(ByteBuf data) {
-        var _ = connection.encoder().writeData(context(), stream.id(), data, 0, false,
-                sending(data.readableBytes()));
+        writeSlice(data, sending(data.readableBytes()));
+    }
+
+    @Override
+    void writeSlice(ByteBuf slice, ChannelPromise sent) {
+        var _ = connection.encoder().writeData(context(), stream.id(), slice, 0, false, sent);
     }
 
     private ChannelFuture writeHeaders(Http2Headers headers, boolean isLast) {
@@ -179,8 +204,7 @@ final class GrpcRpc extends Rpc {
     }
 
     private void resetIfOpen() {
-        if (stream.state() != Http2Stream.State.CLOSED && client.channel().isActive())
-            reset(Http2Error.NO_ERROR);
+        if (isConnected()) reset(Http2Error.NO_ERROR);
     }
 
     private void reset(Http2Error why) {

@@ -26,6 +26,12 @@ public final class JsonMessages {
         }
     }
 
+    /// Returns the elements of the array that is the only field of a message.
+    static String printElements(Message message) {
+        var json = print(message);
+        return json.substring(json.indexOf('[') + 1, json.lastIndexOf(']'));
+    }
+
     /// @param type an empty message
     /// @throws RpcError if the text is malformed
     @SuppressWarnings("unchecked") // A builder makes messages of its own type.

@@ -2,19 +2,24 @@ package org.bellwether.etcd.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.List;
 import org.bellwether.etcd.proto.RangeResponse;
+import org.bellwether.etcd.proto.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
 /// A call as one request of HTTP/1.1. Each response of a stream is a line `{"result":…}`.
@@ -50,6 +55,37 @@ final class JsonRpc extends Rpc {
     }
 
     @Override
+    boolean isConnected() {
+        return client.channel().isActive();
+    }
+
+    @Override
+    public EventEncoding eventEncoding() {
+        return EventEncoding.JSON;
+    }
+
+    /// Returns one chunk of HTTP, because some clients parse each chunk as a response.
+    @Override
+    ByteString frame(WatchResponse head, ByteString events) {
+        var line = ByteString.copyFromUtf8("{\"result\":" + openArray(head, "events"))
+                .concat(events).concat(ByteString.copyFromUtf8("]}}\n"));
+        return ByteString.copyFromUtf8(Integer.toHexString(line.size()) + "\r\n").concat(line)
+                .concat(ByteString.copyFromUtf8("\r\n"));
+    }
+
+    /// Writes behind the codec, which would make a chunk of each slice.
+    @Override
+    void writeSlice(ByteBuf slice, ChannelPromise sent) {
+        var _ = client.channel().pipeline().context(HttpServerCodec.class).write(slice, sent);
+    }
+
+    /// Returns the fields of a message, and the start of one more.
+    private static String openArray(Message head, String field) {
+        var json = JsonMessages.print(head);
+        return json.substring(0, json.length() - 1) + ",\"" + field + "\":[";
+    }
+
+    @Override
     void write(Message response) {
         var json = JsonMessages.print(response);
         if (method.shape() == RpcMethod.Shape.ONE_TO_ONE)
@@ -60,20 +96,17 @@ final class JsonRpc extends Rpc {
 
     @Override
     void writeHead(RangeResponse head, long keyBytes) {
-        var json = JsonMessages.print(head);
-        writeChunk(json.substring(0, json.length() - 1) + ",\"kvs\":[");
+        writeChunk(openArray(head, "kvs"));
         separator = "";
     }
 
     @Override
     void writeKeys(byte[] part) {
-        String json;
         try {
-            json = JsonMessages.print(RangeResponse.parseFrom(part));
+            writeChunk(separator + JsonMessages.printElements(RangeResponse.parseFrom(part)));
         } catch (InvalidProtocolBufferException malformed) {
             throw new IllegalArgumentException(malformed);
         }
-        writeChunk(separator + json.substring(json.indexOf('[') + 1, json.lastIndexOf(']')));
         separator = ",";
     }
 

@@ -1,6 +1,8 @@
 package org.bellwether.etcd.rpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelPromise;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.etcd.proto.RangeResponse;
+import org.bellwether.etcd.proto.WatchResponse;
 import org.bellwether.frontend.connections.CancellableCall;
 import org.bellwether.frontend.connections.RequestStatistics;
 import org.bellwether.frontend.security.UserStore;
@@ -43,6 +46,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     final RpcMethod method;
     private final long beganNanos = System.nanoTime();
     private final Queue<Arrival> inbox = new ArrayDeque<>(1);
+    private final ResponseQueue responses = new ResponseQueue(this);
     private final List<Runnable> onEnd = new ArrayList<>(0);
     private List<Runnable> onWritable = List.of();
     private @Nullable Receiver receiver;
@@ -129,14 +133,22 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
         });
     }
 
-    private void resume() {
+    final void resume() {
         var tasks = onWritable;
         onWritable = List.of();
         tasks.forEach(this::guard);
         deliver();
     }
 
+    /// Whether responses can still be written, even if the call has ended.
+    abstract boolean isConnected();
+
     abstract void write(Message response);
+
+    /// Returns all bytes of a response with these events, for [#writeSlice].
+    abstract ByteString frame(WatchResponse head, ByteString events);
+
+    abstract void writeSlice(ByteBuf slice, ChannelPromise sent);
 
     /// @param keyBytes the size of all [parts][#writeKeys], as [RangeResponse]s
     abstract void writeHead(RangeResponse head, long keyBytes);
@@ -171,6 +183,20 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
 
     public final InetAddress clientAddress() {
         return client.address();
+    }
+
+    public final boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /// Whether the client has left all responses on its connection unread for some seconds.
+    public final boolean isClientStalled() {
+        return client.isStalled(System.nanoTime());
+    }
+
+    /// Closes the connection, because other clients need its memory.
+    public final void evictClient() {
+        client.evict(client.recount());
     }
 
     /// Performs a write that the client has the right for, within the limits for all clients.
@@ -224,9 +250,11 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
         client.addMemory(bytes);
     }
 
-    /// Whether a response of this size should wait until other clients have read theirs.
-    public final boolean mustWaitWith(long bytes) {
-        return bytes > 2 * SMALL_BYTES && client.isMemoryScarce();
+    /// Whether memory is too scarce for each of thousands of calls to hold so much.
+    public final boolean isMemoryScarceFor(long bytes) {
+        return bytes > 2 * SMALL_BYTES
+                ? client.isMemoryScarce()
+                : bytes > 2 * OVERHEAD_BYTES && !client.hasAmpleRoom(bytes);
     }
 
     public final void release(long bytes) {
@@ -243,7 +271,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
 
     /// Whether the client has read most of the responses so far.
     public final boolean isWritable() {
-        return !hasEnded && unsentBytes < UNSENT_BYTES_MAX;
+        return !hasEnded && unsentBytes < UNSENT_BYTES_MAX && responses.isEmpty();
     }
 
     public final void whenWritable(Runnable task) {
@@ -263,7 +291,25 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
 
     /// Sends one of several responses.
     public final void send(Message response) {
-        if (!hasEnded) write(response);
+        if (hasEnded) return;
+        responses.add(() -> {
+            if (isConnected()) write(response);
+        });
+    }
+
+    public abstract EventEncoding eventEncoding();
+
+    /// Sends a response of a watch, after the first one of its stream.
+    ///
+    /// @param events in the [#eventEncoding]. The caller counts them until [#whenSharedSent]
+    public final void sendShared(WatchResponse head, ByteString events) {
+        if (!hasEnded) responses.addInSlices(frame(head, events));
+    }
+
+    /// @param task runs when the shared events so far have left, or the client has, even if the
+    ///             call has ended; it must not throw
+    public final void whenSharedSent(Runnable task) {
+        responses.add(task);
     }
 
     /// Sends the only response.
@@ -303,7 +349,9 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
                     System.nanoTime() - beganNanos);
         }
         cancel();
-        writeEnd(error);
-        client.flushSoon();
+        responses.add(() -> {
+            if (isConnected()) writeEnd(error);
+            client.flushSoon();
+        });
     }
 }

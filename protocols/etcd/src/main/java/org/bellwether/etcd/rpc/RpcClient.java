@@ -165,6 +165,10 @@ final class RpcClient implements ClientConnection {
         return quota.hasRoom(more);
     }
 
+    boolean hasAmpleRoom(long more) {
+        return server.port().memory().hasAmpleRoom(more);
+    }
+
     void addMemory(long more) {
         bytes += more;
         quota.add(more);
@@ -180,11 +184,17 @@ final class RpcClient implements ClientConnection {
         return server.port().memory().isScarce();
     }
 
+    boolean isStalled(long nowNanos) {
+        return hasNotReadFor(STALL_MAX, nowNanos);
+    }
+
+    boolean hasNotReadFor(Duration time, long nowNanos) {
+        return unsentBytes > 0 && nowNanos - readNanos > time.toNanos();
+    }
+
     /// Closes the connection if its unread responses keep other clients waiting.
-    void evictIfStalled() {
-        if (unsentBytes > STALLED_BYTES && System.nanoTime() - readNanos > STALL_MAX.toNanos()
-                && isMemoryScarce())
-            evict(bytes);
+    void evictIfStalled(long nowNanos) {
+        if (unsentBytes > STALLED_BYTES && isStalled(nowNanos) && isMemoryScarce()) evict(bytes);
     }
 
     @Override

@@ -86,8 +86,8 @@ public final class RpcServer implements FrontEnd {
                         accept(channel);
                     }
                 }));
-        periodicCheck = host.loop().scheduleAtFixedRate(this::checkConnections, CHECK_MILLIS,
-                CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        periodicCheck = host.loop().scheduleAtFixedRate(() -> checkConnections(System.nanoTime()),
+                CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return bound;
     }
 
@@ -107,13 +107,16 @@ public final class RpcServer implements FrontEnd {
         channel.pipeline().addLast(new HttpVersionDetector(client));
     }
 
-    private void checkConnections() {
+    void checkConnections(long nowNanos) {
         boolean hasLeader = host.store().node().notReady() == null;
         boolean needsTls = host.security().requiresLogin();
         for (var client : port.connections()) {
             client.checkLeader(hasLeader);
-            client.evictIfStalled();
-            if (client.isSilentFor(SILENCE_MAX)
+            client.evictIfStalled(nowNanos);
+            // A snapshot keeps old values for as long as it runs, and writes may need their memory.
+            if (client.hasNotReadFor(SILENCE_MAX, nowNanos))
+                client.abort();
+            else if (client.isSilentFor(SILENCE_MAX)
                     || needsTls && TlsDetector.isPlain(client.channel()))
                 client.drain();
         }
