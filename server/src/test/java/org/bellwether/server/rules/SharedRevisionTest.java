@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
@@ -46,7 +47,23 @@ class SharedRevisionTest {
             }).orThrow().at());
             entry.perform(put("c/c", "next"), (code, _) -> code);
         });
-        assertEquals(List.of("2.0 set", "2.1 rpush", "2.2 del", "2.3 set", "3.0 set"), changes());
+        assertEquals(List.of("2.0 set", "2.1 rpush", "2.2 del", "3.0 set"), changes());
+    }
+
+    @Test
+    void historyOmitsTheValuesThatAWriteReplacesItself() {
+        begin(RulesVersion.V7);
+        pair.write(new Command.Transaction(List.of(), List.of(put("c/b", "half"),
+                put("c/draft", "whole"),
+                new Command.Rename(Bytes.utf8("c/draft"), Bytes.utf8("c/b"), true))));
+        pair.write(new Command.Transaction(List.of(), List.of(put("c/b", "last"),
+                call("MOVE c/b 1"), call("RPUSH c/b x"), call("LPUSH c/b y"))));
+        assertEquals(List.of("2.0 set", "3.0 move_from", "3.1 rpush", "3.2 lpush"), changes());
+        var events = pair.changes(KEYS, new Revision(1));
+        assertEquals(List.of("old", "whole", "whole"),
+                Stream.of(events.get(0).before(), events.get(0).after(), events.get(1).before())
+                        .map(item -> Objects.requireNonNull(item).value().value().toUtf8())
+                        .toList());
     }
 
     @Test

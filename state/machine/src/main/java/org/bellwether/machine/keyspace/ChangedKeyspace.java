@@ -351,6 +351,7 @@ public final class ChangedKeyspace implements Keyspace {
     /// Begins or ends a run of commands that share one revision.
     public void shareRevision(boolean begins) {
         if (sharingCommands > 0) history.endRevision();
+        history.shareRevision(begins);
         sharesRevision = begins;
         sharingCommands = 0;
     }

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
@@ -35,6 +37,8 @@ final class HistoryWriter {
     private final SortedMap<Integer, PendingChanges> batches = new TreeMap<>();
     /// The changes of this command that still lack their cause.
     private Map<Bytes, EventSlot> unnamed = new HashMap<>();
+    /// The changes of a shared revision that have stored a string; null while none is shared.
+    private @Nullable Map<Bytes, EventSlot> storedStrings;
     private int nextIndex;
     /// The memory of all batches, with their held items.
     private long bytes;
@@ -45,6 +49,8 @@ final class HistoryWriter {
     /// The batch of one history.
     final class PendingChanges {
         private final List<WatchEvent> events = new ArrayList<>();
+        /// The changes of strings that one write has created and deleted.
+        private final Set<HistoryPosition> cancelled = new HashSet<>();
         /// The long strings of one command, as they were before it.
         private final Map<Bytes, Item> held = new HashMap<>();
         /// Those of its first change's route.
@@ -93,12 +99,46 @@ final class HistoryWriter {
         }
 
         void add(Revision at, Bytes key, @Nullable Item before, @Nullable Item after) {
+            var slot = slotFor(key);
+            boolean supersedes = slot.index < events.size();
+            boolean isString = after != null && after.isString();
+            if (isString && storedStrings != null) storedStrings.put(key, slot);
+            if (!supersedes || !isString) unnamed.put(key, slot);
+            if (supersedes) {
+                supersede(slot.index, after);
+                return;
+            }
             var event = new WatchEvent(new HistoryPosition(at, nextIndex++),
                     after == null ? "del" : "set", key, recorded(before), after);
-            unnamed.put(key, new EventSlot(this, events.size()));
             events.add(event);
             eventBytes += event.size();
             grow(event.size());
+        }
+
+        private EventSlot slotFor(Bytes key) {
+            var earlier = storedStrings == null ? null : storedStrings.remove(key);
+            return earlier != null && earlier.batch.equals(this)
+                    ? earlier
+                    : new EventSlot(this, events.size());
+        }
+
+        /// No reader has seen a value that its own write replaces. Besides, a client of etcd that
+        /// gets two values with one revision may keep the first.
+        private void supersede(int index, @Nullable Item after) {
+            var old = events.get(index);
+            var event = new WatchEvent(old.position(), after == null ? "del" : old.cause(),
+                    old.key(),
+                    old.before(), after);
+            events.set(index, event);
+            if (old.before() == null && after == null) cancelled.add(old.position());
+            eventBytes += event.size() - old.size();
+            grow(event.size() - old.size());
+        }
+
+        private List<WatchEvent> remaining() {
+            return cancelled.isEmpty()
+                    ? events
+                    : events.stream().filter(each -> !cancelled.contains(each.position())).toList();
         }
 
         private void grow(int added) {
@@ -148,7 +188,7 @@ final class HistoryWriter {
 
     /// Returns the changes so far, in their order.
     List<WatchEvent> events() {
-        return batches.values().stream().flatMap(batch -> batch.events.stream())
+        return batches.values().stream().flatMap(batch -> batch.remaining().stream())
                 .sorted(Comparator.comparing(WatchEvent::position)).toList();
     }
 
@@ -193,6 +233,11 @@ final class HistoryWriter {
                         event.before(), event.after()));
     }
 
+    /// Begins or ends a revision of several commands.
+    void shareRevision(boolean begins) {
+        storedStrings = begins ? new HashMap<>() : null;
+    }
+
     void endRevision() {
         nextIndex = 0;
     }
@@ -212,7 +257,7 @@ final class HistoryWriter {
             int history = each.getKey();
             extents = extents.with(history, each.getValue().hasOverflowed
                     ? before.extent(history).losing(keyspace.revision())
-                    : store(keyspace, history, each.getValue().events));
+                    : store(keyspace, history, each.getValue().remaining()));
         }
         var grown = before.withExtents(extents);
         var retention = new HistoryRetention(grown, keyspace.catalog().settings(), keyspace.now());
