@@ -28,10 +28,16 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
     /// @param id       of the stream
     /// @param database that the stream has selected
     /// @param done     how many commands from this offset on are applied
-    public record StreamPosition(String id, long offset, int database, long done,
+    /// @param elements how many elements of the next one, a [DivisibleCommand], are applied
+    public record StreamPosition(String id, long offset, int database, long done, int elements,
             SourceHistory history) {
         private static final String SCANNED = "scan";
         private static final int WORDS = 9;
+
+        public StreamPosition(String id, long offset, int database, long done,
+                SourceHistory history) {
+            this(id, offset, database, done, 0, history);
+        }
 
         static StreamPosition scanned(SourceHistory history) {
             return new StreamPosition(SCANNED, 0, 0, 0, history);
@@ -41,16 +47,26 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
             return id.equals(SCANNED);
         }
 
-        StreamPosition withDone(long count) {
-            return new StreamPosition(id, offset, database, count, history);
+        StreamPosition afterCommands(int count) {
+            return new StreamPosition(id, offset, database, done + count, history);
+        }
+
+        StreamPosition afterElements(int count) {
+            return new StreamPosition(id, offset, database, done, elements + count, history);
+        }
+
+        /// Returns how many commands from this offset on are applied, wholly or in part.
+        long begun() {
+            return elements > 0 ? done + 1 : done;
         }
 
         /// Release 0.2.0 notes no history, but the ID of a Redis's stream tells it.
         private static StreamPosition parse(String[] words) {
             var id = words[2];
             long offset = Long.parseLong(words[3]);
+            int elements = words.length > WORDS ? Integer.parseInt(words[WORDS]) : 0;
             return new StreamPosition(id, offset, Integer.parseInt(words[4]),
-                    Long.parseLong(words[5]), words.length >= WORDS
+                    Long.parseLong(words[5]), elements, words.length >= WORDS
                             ? new SourceHistory(words[6], words[7], Long.parseLong(words[8]))
                             : new SourceHistory(SourceHistory.NO_ID,
                                     id.matches("[0-9a-f]{40}") ? id : SourceHistory.NO_ID, offset));
@@ -58,7 +74,7 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
 
         private String toWords() {
             return id + " " + offset + " " + database + " " + done + " " + history.server() + " "
-                    + history.stream() + " " + history.written();
+                    + history.stream() + " " + history.written() + (elements > 0 ? " " + elements : "");
         }
     }
 
@@ -133,6 +149,9 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
         if (isComplete && !positions.containsKey(ONLY_SHARD) && positions.values().stream()
                 .anyMatch(at -> at.history().server().equals(SourceHistory.NO_ID)))
             return "a copy of " + positions.size() + " shards, which may not be all";
+        if (isComplete && positions.values().stream().anyMatch(at -> at.begun() > 0))
+            return "a copy without the source's later writes, which may have only a part of its"
+                    + " last transaction or command";
         return isComplete
                 ? "a complete copy, without the source's later writes"
                 : "an incomplete copy, which lacks keys";

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Several batches are on their way at once. Each expects the note that the one before it leaves, so
 /// none can be applied behind a batch that has failed.
 final class ImportWriter {
+    /// A larger transaction or command of the source becomes visible in parts.
+    static final long UNIT_BYTES_MAX = 8 << 20;
     /// The leader executes so much within one turn of its loop.
     private static final int BATCH_WORDS_MAX = 2_048;
     private static final long BATCH_BYTES_MAX = 512 * 1024;
@@ -65,6 +67,27 @@ final class ImportWriter {
                 words += 2 + command.words().size();
             return words;
         }
+
+        /// Returns two units with the same effect, or none if this one cannot be divided.
+        List<Unit> halves() {
+            if (state != null || commands.isEmpty()) return List.of();
+            if (commands.size() > 1) {
+                int half = commands.size() / 2;
+                return divided(commands.subList(0, half), commands.subList(half, commands.size()),
+                        start == null ? null : start.afterCommands(half));
+            }
+            var command = DivisibleCommand.of(commands.getFirst());
+            if (command == null) return List.of();
+            int half = command.elements() / 2;
+            return divided(List.of(command.first(half)), List.of(command.after(half)),
+                    start == null ? null : start.afterElements(half));
+        }
+
+        private List<Unit> divided(List<ImportedCommand> first, List<ImportedCommand> second,
+                @Nullable StreamPosition middle) {
+            return List.of(new Unit(first, shard, start, middle, null),
+                    new Unit(second, shard, middle, end, null));
+        }
     }
 
     /// @param next the state that the cluster has after it
@@ -107,7 +130,15 @@ final class ImportWriter {
         drain();
     }
 
-    private synchronized void add(Unit unit) {
+    private void add(Unit unit) {
+        List<Unit> halves = unit.bytes() > UNIT_BYTES_MAX ? unit.halves() : List.of();
+        if (halves.isEmpty())
+            enqueue(unit);
+        else
+            halves.forEach(this::add);
+    }
+
+    private synchronized void enqueue(Unit unit) {
         while (!isEnding && queuedBytes > QUEUED_BYTES_MAX)
             waitFor(IDLE_MILLIS / 10);
         if (isEnding) return;
@@ -216,7 +247,8 @@ final class ImportWriter {
             onCommitted(batch);
             return;
         }
-        var parts = batch.units.size() > 1 ? batch.units : halves(batch.units.getFirst(), refusal);
+        var parts = batch.units.size() > 1 ? batch.units : batch.units.getFirst().halves();
+        if (parts.isEmpty()) throw failure(batch.units.getFirst(), refusal);
         write(parts.subList(0, parts.size() / 2));
         write(parts.subList(parts.size() / 2, parts.size()));
     }
@@ -226,18 +258,10 @@ final class ImportWriter {
         hasEnded = batch.units.getLast().equals(Unit.LAST);
     }
 
-    private static List<Unit> halves(Unit unit, String refusal) {
-        var commands = unit.commands;
-        if (commands.size() < 2 || unit.start == null) {
-            throw ImportException.refused("the cluster refuses "
-                    + (commands.isEmpty() ? "the import" : commands.getFirst()) + ": "
-                    + (commands.isEmpty() ? refusal : withAdvice(refusal)));
-        }
-        int half = commands.size() / 2;
-        var middle = unit.start.withDone(unit.start.done() + half);
-        return List.of(new Unit(commands.subList(0, half), unit.shard, unit.start, middle, null),
-                new Unit(commands.subList(half, commands.size()), unit.shard, middle, unit.end,
-                        null));
+    private static ImportException failure(Unit unit, String refusal) {
+        return ImportException.refused("the cluster refuses " + (unit.commands.isEmpty()
+                ? "the import: " + refusal
+                : unit.commands.getFirst() + ": " + withAdvice(refusal)));
     }
 
     private static String withAdvice(String refusal) {

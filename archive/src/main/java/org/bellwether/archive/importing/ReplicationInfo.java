@@ -68,7 +68,8 @@ record ReplicationInfo(String server, boolean isPrimary, String stream, long off
         boolean isFormer = at.id().equals(formerStream) && written <= formerEnd;
         if (!isFormer && !at.id().equals(stream)) return null;
         return new StreamPosition(stream, isFormer ? Math.min(at.offset(), formerEnd) : at.offset(),
-                at.database(), at.done(), new SourceHistory(server, stream, written));
+                at.database(), at.done(), at.elements(),
+                new SourceHistory(server, stream, written));
     }
 
     /// Whether the server can send all that follows an offset of a stream.

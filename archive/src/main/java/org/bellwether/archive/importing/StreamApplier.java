@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.RedisSource.Shard;
@@ -12,9 +13,6 @@ import org.bellwether.archive.resp.RespInput;
 
 /// Applies the commands that a shard has sent to its replica, each together with its position.
 final class StreamApplier {
-    /// A larger transaction of the source becomes visible in parts.
-    private static final long UNIT_BYTES_MAX = 8 << 20;
-
     private final ImportRun run;
     private final Shard shard;
     private final Supplier<ReplicationInfo> server;
@@ -91,13 +89,14 @@ final class StreamApplier {
 
     /// Returns the position after so many commands from [#start] on.
     private StreamPosition after(long done) {
-        return positionAt(start.offset(), start.database(), done);
+        return positionAt(start.offset(), start.database(), done)
+                .afterElements(done == start.done() ? start.elements() : 0);
     }
 
     /// The position stays before a copy with dropped fields, as before an unfinished transaction. So a
     /// process that goes on from there sees that copy again.
     private void reach(StreamPosition end, DroppedFields dropped) {
-        if (count < start.done()) return;
+        if (count < start.begun()) return;
         if (dropped.arePending()) {
             submit(after(count));
             dropped.removeIfDue(end);
@@ -123,11 +122,18 @@ final class StreamApplier {
         } else {
             for (var words : command.translate(run.rules, shard.version().isAtLeast7())) {
                 if (++count <= start.done()) continue;
-                unit.add(new ImportedCommand(database, words));
+                unit.add(restOf(new ImportedCommand(database, words)));
                 unitBytes += unit.getLast().bytes();
-                if (unitBytes > UNIT_BYTES_MAX) submit(after(count));
+                if (unitBytes > ImportWriter.UNIT_BYTES_MAX) submit(after(count));
             }
         }
+    }
+
+    /// Returns the current command without the elements that an earlier process has applied.
+    private ImportedCommand restOf(ImportedCommand command) {
+        return count > start.begun()
+                ? command
+                : Objects.requireNonNull(DivisibleCommand.of(command)).after(start.elements());
     }
 
     /// Runs what is no part of a batch, and can be repeated as long as nothing has followed it.

@@ -254,6 +254,13 @@ class FileImportTest {
     }
 
     @Test
+    void aCommandThatExceedsOneWriteIsDivided() throws IOException {
+        load(Exit.OK, file(commands("MSET first 1 kept 2 last 3", "MULTI",
+                "DEL first" + " absent".repeat(600_000) + " last", "INCR kept", "EXEC")));
+        assertEquals(Arrays.asList(null, "3", null), node.mget("first", "kept", "last"));
+    }
+
+    @Test
     void aCorruptValueCanBeLeftOut() throws IOException {
         var saved = file(rdb("REDIS0010", 16, "odd:hash", listpack("no value"), 11, "odd:set",
                 "no intset", 17, "odd:scores", listpack("member", "nan")));

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.config.StartException;
@@ -123,6 +124,29 @@ class LastCopyTest {
         source.restart();
         writeAndAwait(open(source.connect()), "later");
         assertFalse(importer.text().contains("new copy"), importer::text);
+    }
+
+    @Test
+    void aDividedCommandIsAppliedOnce_althoughTheImportStopsWithinIt() {
+        redis.configSet("repl-backlog-size", "64mb");
+        node.configSet("maxmemory", "6mb");
+        var importer = follow();
+        var jobs = IntStream.range(0, 2_000).mapToObj(i -> i + "x".repeat(10_000)).toList();
+        try (var transaction = redis.multi()) {
+            transaction.incr("key1");
+            transaction.rpush("jobs", jobs.toArray(String[]::new));
+            transaction.incr("key1");
+            transaction.exec();
+        }
+        assertEquals(Exit.NO, importer.awaitExit(), importer::text);
+        assertTrue(node.exists("jobs") && node.llen("jobs") < jobs.size(), importer::text);
+        assertSays("only a part of its last", importer.text());
+
+        node.configSet("maxmemory", "0");
+        var said = cluster.run(Exit.OK, "import", "finish");
+        assertFalse(said.contains("differed") || said.contains("new copy"), said);
+        assertEquals(jobs.size(), node.llen("jobs"));
+        assertEquals("3", node.get("key1"));
     }
 
     @Test
