@@ -3,6 +3,7 @@ package org.bellwether.tests.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.Set;
 import org.bellwether.cli.Typed;
@@ -36,6 +37,7 @@ class EtcdImportTest {
                 etcd.gateway.put("\u00ff" + i, "x".repeat(i == 0 ? 1_500_000 : 10_000));
             node.gateway.put("own", "key");
             assertTrue(Typed.run(Exit.NO, command).contains("the cluster has keys"));
+            assertUnfitKeyChangesNothing(etcd, node);
             try (var first = BellProcess.start(command[0], command[1], command[2], "--flush")) {
                 change(etcd.gateway, requests);
                 first.awaitLine("the cluster follows");
@@ -92,6 +94,19 @@ class EtcdImportTest {
             }
             assertEquals(copy, node.gateway.range(Gateway.ALL).getKvsList());
         }
+    }
+
+    private static void assertUnfitKeyChangesNothing(RealEtcd etcd, EtcdNodeInProcess node) {
+        var before = node.gateway.range(Gateway.ALL).getKvsList();
+        etcd.gateway.put("own", "overwritten");
+        etcd.gateway.put("p", "x".repeat(500_000));
+        etcd.gateway.put("q".repeat(9_000), "");
+        var said = Typed.run(Exit.NO, "import", "etcd://" + etcd.address, "--flush",
+                "--node=" + node.http);
+        assertTrue(said.contains("delete it in the source"), said);
+        assertTrue(before.equals(node.gateway.range(Gateway.ALL).getKvsList()), said);
+        etcd.gateway.post("kv/deleterange", JsonMessages.print(Gateway.ALL.toBuilder()
+                .setRangeEnd(ByteString.copyFromUtf8("r")).build()));
     }
 
     private static void assertStops(String argument, EtcdNodeInProcess node) {

@@ -120,14 +120,10 @@ final class AdoptionWriter {
 
     /// @param revision the source's revision at which the key has this state
     void add(KeyValueEvent event, long revision) {
-        var key = event.getKv().getKey();
-        if (key.size() > Limits.DEFAULT.keyBytesMax()) {
-            if (event.getType() == KeyValueEvent.Kind.DELETE) return;
-            throw ImportException.refused(
-                    "the key %s… has %d bytes, and the limit is %d; delete it in the source"
-                            .formatted(key.substring(0, 80).toStringUtf8(), key.size(),
-                                    Limits.DEFAULT.keyBytesMax()));
-        }
+        if (event.getType() == KeyValueEvent.Kind.DELETE
+                && event.getKv().getKey().size() > Limits.DEFAULT.keyBytesMax())
+            return;
+        KeyLimits.requireFits(event.getKv());
         if (event.getSerializedSize() > BATCH_BYTES) flushIfAny();
         if (event.getKv().getLease() != Traits.NO_LEASE) grant(event.getKv().getLease());
         batch.addEvents(event).setRevision(Math.max(revision, batch.getRevision()));

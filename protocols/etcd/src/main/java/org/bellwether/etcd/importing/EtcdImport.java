@@ -140,12 +140,17 @@ public final class EtcdImport {
         reported(() -> {
             // A user that may not read all keys fails here, before anything has changed.
             new KeyCursor(source, 0).peek();
+            // The copy overwrites keys of the same name from its first batch on.
+            if (replaces) KeyLimits.requireAllFit(new KeyCursor(source, 0), reporter);
             String note;
             do {
                 note = AdoptionWriter.noteOf(cluster);
                 if (!replaces) check.accept(note);
                 hasCopy = !replaces && !note.isEmpty();
                 found = note.isEmpty() ? null : ImportState.parse(note);
+                // Only the Redis port can delete those databases.
+                if (found != null && !found.staged().isEmpty())
+                    throw ImportException.refused("cancel the unfinished import from Redis first");
                 if (!replaces && found != null) continueFrom(found);
                 sourceRevision();
             } while (!writer.takeOver(note, hasCopy ? AdoptionWriter.positionIn(note) : 0,
