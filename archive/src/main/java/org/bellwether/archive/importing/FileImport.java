@@ -5,22 +5,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Consumer;
 import org.bellwether.api.Limits;
-import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.redis.dump.RdbFileReader;
 
 /// Loads RDB files and AOFs into the cluster. They are read twice, so that corruption or a key that does
-/// not fit changes nothing.
+/// not fit changes nothing. Only the cluster can tell whether a command of an AOF succeeds, so all
+/// of them run in a [StagedCopy] before its old keys are deleted.
 public final class FileImport {
     private final SavedData data;
     private final ImportRun run;
     private final ImportClaim claim;
+    private final ImportCheck check;
 
     private FileImport(SavedData data, ImportRun run, ImportClaim claim) {
         this.data = data;
         this.run = run;
         this.claim = claim;
+        this.check = new ImportCheck(run.options.excluded(), run.reporter);
     }
 
     /// Loads an RDB file, an AOF, or the directory of an AOF.
@@ -38,7 +40,7 @@ public final class FileImport {
     public static void load(SavedData data, boolean acceptsPart, ImportOptions options,
             ImportReporter reporter) {
         try (var claim = new ImportClaim(options)) {
-            try (var run = new ImportRun(options, reporter)) {
+            try (var run = new ImportRun(options, reporter, RefusalAdvice.FOR_FILE)) {
                 new FileImport(data, run, claim).load(acceptsPart);
             } catch (ImportException failed) {
                 throw claim.giveUp(failed);
@@ -52,12 +54,52 @@ public final class FileImport {
         if (!Files.isWritable(run.options.spool()))
             run.reporter.say("warning: cannot write to " + run.options.spool()
                     + ", so the import is slower; --spool names another directory");
-        var check = new ImportCheck(run.options.excluded(), run.reporter);
         var checked = check.require(data, acceptsPart);
         var clock = new CopyProgress();
-        begin(new SourceHistory(SourceHistory.NO_ID,
-                HexFormat.of().toHexDigits(checked.checksum()), 0));
-        try (var loader = new Loader(check.keys())) {
+        var contents = new SourceHistory(SourceHistory.NO_ID,
+                HexFormat.of().toHexDigits(checked.checksum()), 0);
+        var loading = ImportState.loadingFile(data.name, run.options.excluded(), contents);
+        if (run.options.flushes() && checked.commands() > 0) {
+            claim.takeToStage(ImportState.stagingFile(data.name, contents), run.writer);
+            replaceKeys(checked, loading);
+        } else {
+            begin(loading);
+            write(checked, run::write);
+        }
+        long keys = run.keyCounts().values().stream().mapToLong(Long::longValue).sum();
+        run.writer.end();
+        run.reporter.say("imported %,d keys in %.1f s".formatted(keys, clock.seconds()));
+    }
+
+    private void replaceKeys(SavedDataReader.Summary checked, ImportState loading) {
+        if (run.keyCounts().isEmpty() || run.writer.state().isLoadingFile()) {
+            run.writer.change(loading, List.of(ImportedCommand.FLUSHALL));
+            write(checked, run::write);
+            return;
+        }
+        run.reporter.say("the old keys stay until all commands of the AOF have succeeded");
+        var staged = new StagedCopy(run);
+        var groups = check.databases().inGroupsOf(staged.capacity());
+        for (var group : groups) {
+            staged.clear();
+            write(checked, command -> staged.add(command, group::contains));
+        }
+        if (groups.size() == 1) {
+            staged.commit(loading);
+            return;
+        }
+        // The databases do not fit next to the old ones all at once, so those loads were trials.
+        staged.commitOnlyLibraries(loading);
+        write(checked, command -> {
+            if (!command.isOfFunctions()) run.write(command);
+        });
+    }
+
+    /// Reads the data again, and returns when the cluster has all that the target has written.
+    private void write(SavedDataReader.Summary checked, Consumer<ImportedCommand> target) {
+        run.sortedKeys.reset();
+        run.copiedKeys.reset();
+        try (var loader = new Loader(target)) {
             var loaded = new SavedDataReader(data, loader, checked.records()).read();
             if (checked.flaws().isEmpty()
                     ? !loaded.equals(checked)
@@ -67,17 +109,12 @@ public final class FileImport {
             loader.copy.flush();
         }
         run.writer.drain();
-        long keys = run.keyCounts().values().stream().mapToLong(Long::longValue).sum();
-        run.writer.end();
-        run.reporter.say("imported %,d keys in %.1f s".formatted(keys, clock.seconds()));
     }
 
     /// Without `--flush`, only the same data may replace what an interrupted import has loaded.
-    private void begin(SourceHistory contents) {
-        var loading = ImportState.loading(data.name, run.options.excluded(), Map.of(
-                ImportState.ONLY_SHARD, new StreamPosition("file", 0, 0, 0, contents)));
+    private void begin(ImportState loading) {
         if (run.options.flushes()) {
-            claim.takeAndFlush(loading, run.writer);
+            claim.takeAndFlush(loading, check.needs(), run.writer);
             return;
         }
         claim.takeAndKeep(data.name, found -> {
@@ -92,13 +129,14 @@ public final class FileImport {
     private final class Loader implements SavedDataReader.Receiver, AutoCloseable {
         private static final int REPORT_EVERY_KEYS = 10_000;
 
-        final SortedLoad copy = new SortedLoad(run.options.spool(), run::write, run.sortedKeys,
-                this::onLoaded);
+        final SortedLoad copy;
+        private final Consumer<ImportedCommand> target;
         private final CopyProgress progress = new CopyProgress();
-        private final long snapshotKeys;
+        private final long snapshotKeys = check.keys();
 
-        Loader(long snapshotKeys) {
-            this.snapshotKeys = snapshotKeys;
+        Loader(Consumer<ImportedCommand> target) {
+            this.target = target;
+            this.copy = new SortedLoad(run.options.spool(), target, run.sortedKeys, this::onLoaded);
         }
 
         private void onLoaded() {
@@ -119,11 +157,11 @@ public final class FileImport {
         public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7) {
             copy.flush();
             if (command.isOfFunctions()) {
-                run.write(command.asRepeatable());
+                target.accept(command.asRepeatable());
             } else if (database < Limits.DATABASES || !command.name().equals("flushdb")) {
                 // In a higher database, the check has allowed only commands without a key.
                 for (var words : command.translate(run.rules, isOfRedis7))
-                    run.writer.add(new ImportedCommand(database % Limits.DATABASES, words));
+                    target.accept(new ImportedCommand(database % Limits.DATABASES, words));
             }
         }
 

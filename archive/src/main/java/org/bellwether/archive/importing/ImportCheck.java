@@ -27,6 +27,8 @@ public final class ImportCheck {
     private final KeyCounter counter = new KeyCounter();
     private final RdbFileReader.Visitor visitor;
     private final Set<String> named = new HashSet<>();
+    private final UsedDatabases databases = new UsedDatabases();
+    private boolean hasUnfitCommands;
     private long unfitKeys;
     private long excludedCommands;
 
@@ -41,6 +43,14 @@ public final class ImportCheck {
         return counter.keys;
     }
 
+    SnapshotNeeds needs() {
+        return rules.needs;
+    }
+
+    UsedDatabases databases() {
+        return databases;
+    }
+
     private void onUnfit(String why) {
         if (named.contains(why)) return;
         if (named.size() < REMEMBERED_MAX) named.add(why);
@@ -52,8 +62,11 @@ public final class ImportCheck {
     /// @throws ImportException unless all of the data fits
     public void of(SavedData data, boolean acceptsPart) {
         long commands = require(data, acceptsPart).commands() - excludedCommands;
-        reporter.say("%,d keys%s fit; nothing was changed".formatted(counter.keys,
-                commands <= 0 ? "" : " and %,d commands".formatted(commands)));
+        reporter.say("%,d keys fit; nothing was changed".formatted(counter.keys));
+        if (commands <= 0) return;
+        reporter.say("%,d commands follow them.".formatted(commands) + " They are supported, but"
+                + " were not run, so a cluster may still refuse one. With --flush, it then keeps"
+                + " its old keys");
     }
 
     /// Like [#of(SavedData, boolean)], and reports only what is left out.
@@ -61,6 +74,11 @@ public final class ImportCheck {
         var found = new SavedDataReader(data, new FileCheck(), Long.MAX_VALUE).read();
         if (!found.flaws().isEmpty()) {
             var flaws = String.join("; ", found.flaws());
+            if (found.isUnsupported() && (!acceptsPart || found.records() == 0)) {
+                throw ImportException.refused(flaws + ". Nothing was changed. "
+                        + RefusalAdvice.WITHOUT_HISTORY
+                        + ". --partial would drop all later writes");
+            }
             if (found.records() == 0) throw ImportException.refused(flaws);
             if (!acceptsPart) {
                 throw ImportException.refused(flaws + ". Nothing was changed. With --partial, the"
@@ -71,6 +89,7 @@ public final class ImportCheck {
         if (excludedCommands > 0)
             reporter.say("--exclude has left out %,d commands".formatted(excludedCommands));
         requireAllFit();
+        counter.databases.forEach(database -> databases.add(database.intValue()));
         return found;
     }
 
@@ -85,17 +104,23 @@ public final class ImportCheck {
         @Override
         public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7)
                 throws ProtocolException {
-            if (command.isScript()) {
-                throw new ProtocolException("the AOF has a script in place of its writes; let a"
-                        + " Redis load it, and import that server");
-            }
+            if (command.isScript())
+                throw new ProtocolException("the AOF has a script in place of its writes");
             if (command.isOfFunctions()) return;
             if (rules.excludesAny() && command.keys().stream().anyMatch(rules::excludes))
                 excludedCommands++;
             var tooLong = Limits.checkString(command.stringBytes());
-            for (var words : command.translate(rules, isOfRedis7)) {
+            for (var words : translate(command, isOfRedis7)) {
                 var write = new ReplicatedCommand(words);
                 check(database, write, tooLong == null ? write.whyUnfit() : tooLong.toString());
+            }
+        }
+
+        private List<List<byte[]>> translate(ReplicatedCommand command, boolean isOfRedis7) {
+            try {
+                return command.translate(rules, isOfRedis7);
+            } catch (ImportException needsExcludedKey) {
+                throw needsExcludedKey.adding(RefusalAdvice.WITHOUT_HISTORY);
             }
         }
 
@@ -103,9 +128,11 @@ public final class ImportCheck {
                 throws ProtocolException {
             var names = write.keys();
             if (names.isEmpty() && whyUnfit != null) throw new ProtocolException(whyUnfit);
+            if (whyUnfit == null) databases.add(database % Limits.DATABASES, write);
             for (var name : names) {
                 var key = new RdbKey(database, name, RdbKey.NEVER);
                 var why = whyUnfit == null ? KeyRules.whyUnfit(key) : whyUnfit;
+                hasUnfitCommands |= why != null;
                 if (why != null)
                     onUnfit(KeyRules.doesNotFit(key, why));
                 else if (write.name().equals("restore")) checkPayload(key, write.payload());
@@ -170,8 +197,9 @@ public final class ImportCheck {
     private void requireAllFit() {
         rules.reportOmissions(reporter);
         if (unfitKeys == 0) return;
-        throw ImportException.refused(
+        var refusal = ImportException.refused(
                 "%,d keys fit; %,d do not. Delete them, or leave them out with --exclude PATTERN"
                         .formatted(counter.keys, unfitKeys));
+        throw hasUnfitCommands ? refusal.adding(RefusalAdvice.WITHOUT_HISTORY) : refusal;
     }
 }

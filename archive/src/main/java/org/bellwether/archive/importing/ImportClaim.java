@@ -64,10 +64,23 @@ final class ImportClaim implements AutoCloseable {
     }
 
     /// Takes the claim and deletes all keys, as one write.
-    void takeAndFlush(ImportState next, ImportWriter writer) {
+    ///
+    /// @throws ImportException if the cluster lacks what the next keys need
+    void takeAndFlush(ImportState next, SnapshotNeeds needs, ImportWriter writer) {
+        needs.requireOf(cluster);
         do {
             read();
         } while (!take(next, List.of(ImportedCommand.FLUSHALL), writer));
+    }
+
+    /// Takes the claim for a [StagedCopy]. An unfinished import keeps its state, so that it can be
+    /// resumed if that copy fails.
+    void takeToStage(ImportState staging, ImportWriter writer) {
+        ImportState found;
+        do {
+            found = read();
+        } while (!take(found == null || found.isStagingFile() ? staging : found, List.of(),
+                writer));
     }
 
     /// Takes the claim, and keeps the state of an unfinished import.
@@ -107,10 +120,12 @@ final class ImportClaim implements AutoCloseable {
         try {
             for (var text = cluster.note(); isOwn(text); text = cluster.note()) {
                 var state = ImportState.parse(text);
-                boolean isUnused = wasFree && state.positions().isEmpty();
+                boolean isUnused = state.isStagingFile() || wasFree && state.positions().isEmpty();
                 var next = isUnused ? "" : state.withStaged(List.of()).withBatch(owner).toNote();
-                if (cluster.replaceAnyNote(text, next, state.cleanup()))
-                    return isUnused ? failed : failed.afterChange().leaving(state);
+                if (!cluster.replaceAnyNote(text, next, state.cleanup())) continue;
+                if (state.isStagingFile())
+                    return failed.adding("The cluster keeps its keys, and clients can write");
+                return isUnused ? failed : failed.afterChange().leaving(state);
             }
         } catch (ImportException unreachable) {
             // The next command of the import cleans up.

@@ -72,10 +72,14 @@ public final class ImportException extends RuntimeException {
     ///
     /// @param state null if it is unknown
     public ImportException leaving(@Nullable ImportState state) {
-        return new ImportException(kind, getMessage() + (state == null
-                ? ". `bell import status` shows what the cluster has"
-                : ". The cluster has " + state.contents()
-                        + "; `bell import cancel` accepts that, and lets clients write"));
+        return adding(state == null
+                ? "`bell import status` shows what the cluster has"
+                : "The cluster has " + state.contents()
+                        + "; `bell import cancel` accepts that, and lets clients write");
+    }
+
+    ImportException adding(String sentence) {
+        return new ImportException(kind, getMessage() + ". " + sentence);
     }
 
     static ImportException unavailable(String what, IOException why) {

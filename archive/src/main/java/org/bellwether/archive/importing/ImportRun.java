@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.RedisSource.Shard;
-import org.bellwether.archive.resp.ServerError;
 import org.jspecify.annotations.Nullable;
 
 /// What the parts of an import share, from one connection to the source until that cannot be continued.
@@ -27,11 +26,11 @@ final class ImportRun implements AutoCloseable {
     private volatile @Nullable ChangedKeys changed;
 
     /// An [ImportClaim] starts the writer.
-    ImportRun(ImportOptions options, ImportReporter reporter) {
+    ImportRun(ImportOptions options, ImportReporter reporter, RefusalAdvice advice) {
         this.options = options;
         this.reporter = reporter;
         this.rules = new KeyRules(options.excluded());
-        this.writer = new ImportWriter(connect(), tasks);
+        this.writer = new ImportWriter(connect(), tasks, advice);
     }
 
     /// Returns a connection that waits for the cluster for as long as the import runs.
@@ -95,22 +94,18 @@ final class ImportRun implements AutoCloseable {
 
     void write(ImportedCommand command) {
         if (command.isOfFunctions())
-            loadFunctions(command.words());
+            changeLibraries(List.of(command));
         else
             writer.add(command);
     }
 
-    /// Libraries are no keys, and their commands can be repeated, so they need no batch.
-    private void loadFunctions(List<byte[]> command) {
+    /// See [FunctionLibraries#changeAllOrNone].
+    void changeLibraries(List<ImportedCommand> commands) {
         tasks.check();
         try (var cluster = connect()) {
-            cluster.require("a library of functions", it -> {
-                try {
-                    return it.call(command.toArray());
-                } catch (ServerError error) {
-                    if ("ERR Library not found".equals(error.getMessage())) return null;
-                    throw error;
-                }
+            cluster.require(FunctionLibraries.SUBJECT, node -> {
+                FunctionLibraries.changeAllOrNone(node, commands);
+                return null;
             });
         }
     }

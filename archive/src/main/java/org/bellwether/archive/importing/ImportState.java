@@ -22,6 +22,9 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
         Map<String, StreamPosition> positions, List<Integer> staged) {
     /// The name of the shard of a source that has only one.
     public static final String ONLY_SHARD = "all";
+    /// In place of a stream's ID: a file is loaded, or it is staged next to the keys of clients.
+    private static final String FILE = "file";
+    private static final String STAGED_FILE = "staged-file";
 
     /// The place in a shard's stream of commands up to which the cluster has it.
     ///
@@ -74,7 +77,8 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
 
         private String toWords() {
             return id + " " + offset + " " + database + " " + done + " " + history.server() + " "
-                    + history.stream() + " " + history.written() + (elements > 0 ? " " + elements : "");
+                    + history.stream() + " " + history.written()
+                    + (elements > 0 ? " " + elements : "");
         }
     }
 
@@ -82,6 +86,30 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
     static ImportState loading(String source, List<Bytes> excluded,
             Map<String, StreamPosition> positions) {
         return new ImportState(source, excluded, "", false, positions, List.of());
+    }
+
+    /// Returns the state of a cluster that has a part of a file, and no other keys.
+    static ImportState loadingFile(String name, List<Bytes> excluded, SourceHistory contents) {
+        return loading(name, excluded,
+                Map.of(ONLY_SHARD, new StreamPosition(FILE, 0, 0, 0, contents)));
+    }
+
+    /// Returns the state of a cluster that has all keys of its clients, and stages a file.
+    static ImportState stagingFile(String name, SourceHistory contents) {
+        return loading(name, List.of(),
+                Map.of(ONLY_SHARD, new StreamPosition(STAGED_FILE, 0, 0, 0, contents)));
+    }
+
+    boolean isLoadingFile() {
+        return hasStream(FILE);
+    }
+
+    boolean isStagingFile() {
+        return hasStream(STAGED_FILE);
+    }
+
+    private boolean hasStream(String id) {
+        return positions.values().stream().anyMatch(at -> at.id().equals(id));
     }
 
     public static ImportState parse(String note) {
@@ -135,16 +163,22 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
     /// Returns the commands that delete unfinished replacements.
     List<ImportedCommand> cleanup() {
         var commands = new ArrayList<ImportedCommand>();
-        for (int database = 0; database < Limits.DATABASES && !positions.isEmpty(); database++) {
-            commands.add(staged.contains(database)
-                    ? ImportedCommand.of(database, "FLUSHDB")
-                    : ImportedCommand.of(database, "DEL", KeyCommandMaker.TEMPORARY_KEY));
+        for (int database = 0; database < Limits.DATABASES; database++) {
+            if (staged.contains(database))
+                commands.add(ImportedCommand.of(database, "FLUSHDB"));
+            else if (!positions.isEmpty())
+                commands.add(ImportedCommand.of(database, "DEL", KeyCommandMaker.TEMPORARY_KEY));
         }
         return commands;
     }
 
     /// Says what the cluster has.
     public String contents() {
+        if (isStagingFile() || source.isEmpty()) return "the keys from before the import";
+        if (isLoadingFile()) {
+            return "an incomplete copy, which lacks keys or parts of them, and from an AOF can have"
+                    + " outdated values, deleted keys and finished jobs";
+        }
         // Release 0.2.0 notes each shard of a Redis Cluster as soon as that one is copied.
         if (isComplete && !positions.containsKey(ONLY_SHARD) && positions.values().stream()
                 .anyMatch(at -> at.history().server().equals(SourceHistory.NO_ID)))
@@ -154,7 +188,7 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
                     + " last transaction or command";
         return isComplete
                 ? "a complete copy, without the source's later writes"
-                : "an incomplete copy, which lacks keys";
+                : "an incomplete copy, which lacks keys or parts of them";
     }
 
     ImportState completed() {

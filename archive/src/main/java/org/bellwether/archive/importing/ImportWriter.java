@@ -29,6 +29,7 @@ final class ImportWriter {
 
     private final ClusterConnection cluster;
     private final ImportTasks tasks;
+    private final RefusalAdvice advice;
     /// What the cluster has committed.
     private volatile ImportState state = ImportState.parse("");
     /// These four belong to the thread that sends.
@@ -93,9 +94,10 @@ final class ImportWriter {
     /// @param next the state that the cluster has after it
     private record Batch(List<Unit> units, long bytes, ImportState next, NotedWrite write) {}
 
-    ImportWriter(ClusterConnection cluster, ImportTasks tasks) {
+    ImportWriter(ClusterConnection cluster, ImportTasks tasks, RefusalAdvice advice) {
         this.cluster = cluster;
         this.tasks = tasks;
+        this.advice = advice;
     }
 
     /// @param first the state that the cluster has
@@ -258,16 +260,16 @@ final class ImportWriter {
         hasEnded = batch.units.getLast().equals(Unit.LAST);
     }
 
-    private static ImportException failure(Unit unit, String refusal) {
-        return ImportException.refused("the cluster refuses " + (unit.commands.isEmpty()
-                ? "the import: " + refusal
-                : unit.commands.getFirst() + ": " + withAdvice(refusal)));
-    }
-
-    private static String withAdvice(String refusal) {
-        return refusal.replaceFirst("\\.$", "") + ". " + (refusal.contains("'maxmemory'")
-                ? "Raise maxmemory, and run the import again"
-                : ImportException.BEGIN_AGAIN);
+    private ImportException failure(Unit unit, String refusal) {
+        if (unit.commands.isEmpty())
+            return ImportException.refused("the cluster refuses the import: " + refusal);
+        var command = unit.commands.getFirst();
+        boolean isStaged = !state.staged().isEmpty();
+        // The number of a staged database would mean nothing to the operator.
+        var what = isStaged ? command.nameAndKey() : command.toString();
+        return ImportException.refused("the cluster refuses "
+                + (unit.state == null ? what : "the new copy") + ": "
+                + advice.after(refusal, isStaged));
     }
 
     private Batch batchOf(List<Unit> units, ImportState before) {

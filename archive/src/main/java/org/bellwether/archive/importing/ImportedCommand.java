@@ -50,10 +50,13 @@ record ImportedCommand(int database, List<byte[]> words) {
         return Words.bytesOf(words) + 32L * words.size();
     }
 
+    String nameAndKey() {
+        return Words.shown(words.getFirst())
+                + (words.size() > 1 ? " on " + Words.shown(words.get(1)) : "");
+    }
+
     @Override
     public String toString() {
-        return Words.shown(words.getFirst())
-                + (words.size() > 1 ? " on " + Words.shown(words.get(1)) : "") + " in database "
-                + database;
+        return nameAndKey() + " in database " + database;
     }
 }

@@ -2,6 +2,7 @@ package org.bellwether.archive.importing;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class KeyRules {
     private static final int LONG_PARTS = 10_000;
     final LongAdder excludedKeys = new LongAdder();
+    /// Of the keys that the visitors have passed on.
+    final SnapshotNeeds needs = new SnapshotNeeds();
     private final Set<String> modules = new ConcurrentSkipListSet<>();
     /// Names a large collection while it is read, for the line of progress.
     volatile String longKey = "";
@@ -88,8 +91,11 @@ final class KeyRules {
                         longKey = "; %,d elements of %s".formatted(count[0],
                                 Words.shown(key.name().array()));
                     }
-                    why = whyUnfit(part);
-                    if (why == null) parts.accept(part);
+                    long bytes = bytesOf(part);
+                    why = Objects.toString(Limits.checkString(bytes), null);
+                    if (why != null) return;
+                    needs.addPart(part, bytes);
+                    parts.accept(part);
                 };
             }
 
@@ -100,6 +106,7 @@ final class KeyRules {
                 if (isExcluded) {
                     excludedKeys.increment();
                 } else if (reason == null) {
+                    needs.addKey(key.name());
                     next.onKeyEnd(key, null);
                 } else {
                     unfit.accept(doesNotFit(key, reason));
@@ -108,6 +115,7 @@ final class KeyRules {
 
             @Override
             public void onFunctions(byte[] code) {
+                needs.addLibraries(ImportedCommand.ofLibrary(code));
                 next.onFunctions(code);
             }
 
@@ -132,8 +140,8 @@ final class KeyRules {
                 : "its name has " + key.name().length() + " bytes, and the limit is " + bytesMax;
     }
 
-    private static @Nullable String whyUnfit(ValuePart part) {
-        long bytes = switch (part) {
+    private static long bytesOf(ValuePart part) {
+        return switch (part) {
             case ValuePart.WholeString(var string) -> string.length;
             case ValuePart.ListItem(var item) -> item.length;
             case ValuePart.SetItem(var item) -> item.length;
@@ -142,7 +150,5 @@ final class KeyRules {
             case ValuePart.StreamItem(var entry) -> Words.bytesOf(entry.fields());
             default -> 0;
         };
-        var tooLong = Limits.checkString(bytes);
-        return tooLong == null ? null : tooLong.toString();
     }
 }

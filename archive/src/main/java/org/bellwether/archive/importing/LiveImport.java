@@ -35,7 +35,7 @@ public final class LiveImport implements AutoCloseable {
         this.reporter = reporter;
         this.claim = new ImportClaim(options);
         this.flushes = options.flushes();
-        this.run = new ImportRun(options, reporter);
+        this.run = new ImportRun(options, reporter, RefusalAdvice.FOR_SERVER);
         reporter.say("importing %,d keys from %s at %s%s".formatted(source.keyCount(),
                 source.version().text(), source.name(),
                 source.shards().size() > 1 ? ", in " + source.shards().size() + " shards" : ""));
@@ -103,7 +103,7 @@ public final class LiveImport implements AutoCloseable {
 
     private void replaceRun() {
         run.close();
-        run = new ImportRun(options, reporter);
+        run = new ImportRun(options, reporter, RefusalAdvice.FOR_SERVER);
     }
 
     private @Nullable List<ShardFeed> resume(ImportState found) throws IOException {
@@ -118,7 +118,7 @@ public final class LiveImport implements AutoCloseable {
         ImportState loading;
         if (flushes) {
             loading = copy.fetch(Shard::historyAtStart);
-            claim.takeAndFlush(loading, run.writer);
+            claim.takeAndFlush(loading, run.rules.needs, run.writer);
             flushes = false;
         } else {
             claim.takeAndKeep(source.name(), source::requireHistory, run.writer);

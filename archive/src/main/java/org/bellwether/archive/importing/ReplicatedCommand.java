@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.machine.number.Integers;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.Words;
@@ -47,6 +49,10 @@ final class ReplicatedCommand {
         return name.startsWith("eval");
     }
 
+    boolean flushesAll() {
+        return name.equals("flushall");
+    }
+
     boolean movesSlots() {
         return OF_MOVING_SLOTS.contains(name);
     }
@@ -73,6 +79,24 @@ final class ReplicatedCommand {
     private boolean namesDatabase(int at) {
         return name.equals("swapdb") || name.equals("move") && at == 2
                 || name.equals("copy") && at > 3 && arguments.is(at - 1, "db");
+    }
+
+    /// Returns the databases in the arguments of a command that [fits][#whyUnfit].
+    List<Integer> namedDatabases() {
+        var databases = new ArrayList<Integer>();
+        for (int at = 1; at < words.size(); at++)
+            if (namesDatabase(at)) databases.add(Integer.valueOf(arguments.text(at)));
+        return databases;
+    }
+
+    /// Returns the words with other numbers for the [#namedDatabases].
+    List<byte[]> withDatabases(IntUnaryOperator places) {
+        var moved = new ArrayList<>(words);
+        for (int at = 1; at < words.size(); at++) {
+            if (namesDatabase(at))
+                moved.set(at, Integers.format(places.applyAsInt((int) arguments.integer(at))));
+        }
+        return moved;
     }
 
     int selectedDatabase() throws ProtocolException {
@@ -104,11 +128,9 @@ final class ReplicatedCommand {
     void addKeysTo(ChangedKeys changed, int database) {
         if (OF_DATABASES.contains(name)) changed.addAll();
         var keys = keys();
+        if (keys.isEmpty()) return;
         keys.forEach(key -> changed.add(new DatabaseKey(database, key)));
-        for (int i = 2; i < words.size() && !keys.isEmpty(); i++) {
-            if (namesDatabase(i))
-                changed.add(new DatabaseKey(Integer.parseInt(arguments.text(i)), keys.getLast()));
-        }
+        namedDatabases().forEach(other -> changed.add(new DatabaseKey(other, keys.getLast())));
     }
 
     /// Returns a `FUNCTION` command that succeeds a second time too.

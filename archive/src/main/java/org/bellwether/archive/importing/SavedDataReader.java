@@ -40,6 +40,7 @@ final class SavedDataReader {
     private long commands;
     private boolean isOfRedis7;
     private boolean isBaseOfAof;
+    private boolean isUnsupported;
 
     interface Receiver {
         RdbFileReader.Visitor keys();
@@ -55,7 +56,9 @@ final class SavedDataReader {
     /// @param keys     of snapshots that were read whole
     /// @param commands the writes that were read whole, with their transactions
     /// @param flaws    why that is not all of the data
-    record Summary(long keys, long commands, int checksum, List<String> flaws) {
+    /// @param isUnsupported whether the reader has stopped at a command that is not corrupt
+    record Summary(long keys, long commands, int checksum, List<String> flaws,
+            boolean isUnsupported) {
         long records() {
             return keys + commands;
         }
@@ -84,7 +87,8 @@ final class SavedDataReader {
             }
         }
         if (data.flaw != null) flaws.add(data.flaw);
-        return new Summary(keys, commands, (int) checksum.getValue(), List.copyOf(flaws));
+        return new Summary(keys, commands, (int) checksum.getValue(), List.copyOf(flaws),
+                isUnsupported);
     }
 
     private static String reasonOf(Exception corrupt) {
@@ -148,7 +152,7 @@ final class SavedDataReader {
                     case "select" -> database = command.selectedDatabase();
                     default -> {
                         requireWithinLimit(keys + count++);
-                        receiver.onCommand(database, command, isOfRedis7);
+                        passOn(database, command);
                     }
                 }
                 if (isInTransaction) continue;
@@ -161,12 +165,22 @@ final class SavedDataReader {
         }
     }
 
-    private static ReplicatedCommand readCommand(RespInput in) throws IOException {
+    private void passOn(int database, ReplicatedCommand command) throws ProtocolException {
+        try {
+            receiver.onCommand(database, command, isOfRedis7);
+        } catch (ProtocolException unfit) {
+            isUnsupported = true;
+            throw unfit;
+        }
+    }
+
+    private ReplicatedCommand readCommand(RespInput in) throws IOException {
         if (in.peek() == 'R' || in.peek() == 'V')
             throw new ProtocolException("this is not a command, but perhaps a second RDB file");
         try {
             return new ReplicatedCommand(in.readCommand());
         } catch (RespInput.TooLongException tooLong) {
+            isUnsupported = true;
             throw tooLong;
         } catch (ProtocolException | ServerError malformed) {
             throw new ProtocolException("this is not a command");

@@ -92,7 +92,10 @@ final class ScanFeed implements ShardFeed {
             // `SCAN` can return a key twice.
             var copy = new KeyCommandMaker(spool::add, count, true);
             KeyPages.ofServer(keys.source(), (database, page) -> keys.dump(database, page, copy));
-            copyFunctions(keys.source(), spool::add);
+            copyFunctions(keys.source(), command -> {
+                run.rules.needs.addLibraries(command);
+                spool.add(command);
+            });
             var after = shard.requireHistory(keys.source(), before.history());
             return new ShardCopy(this, StreamPosition.scanned(after.history()), count.sum(),
                     target -> spool.drainTo(target, count.sum(), run.copiedKeys));

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.bellwether.api.Limits;
 
-/// Replaces a complete copy without a moment in which the cluster has none. The new copy is loaded into
-/// databases that are empty, and one write then exchanges them for those of the old copy.
+/// Replaces the cluster's keys only once all new ones have arrived. The new copy is loaded into
+/// databases that are empty, and one write then exchanges them for the others.
 final class StagedCopy {
     private final ImportRun run;
     private final Set<Integer> old;
@@ -23,11 +24,37 @@ final class StagedCopy {
         this.old = run.keyCounts().keySet();
     }
 
+    /// Returns how many databases the new copy may use.
+    int capacity() {
+        return Limits.DATABASES - old.size();
+    }
+
     void add(ImportedCommand command) {
-        if (command.isOfFunctions())
+        add(command, _ -> true);
+    }
+
+    /// Adds a command, unless it changes only a database that is not wanted.
+    void add(ImportedCommand command, IntPredicate isWanted) {
+        var parsed = new ReplicatedCommand(command.words());
+        if (command.isOfFunctions()) {
             libraries.add(command);
-        else
-            run.writer.add(new ImportedCommand(placeOf(command.database()), command.words()));
+        } else if (parsed.flushesAll()) {
+            flushPlaces();
+        } else if (isWanted.test(command.database())) {
+            run.writer.add(new ImportedCommand(placeOf(command.database()),
+                    parsed.withDatabases(this::placeOf)));
+        }
+    }
+
+    private void flushPlaces() {
+        places.values().forEach(place -> run.writer.add(ImportedCommand.of(place, "FLUSHDB")));
+    }
+
+    /// Deletes what was added, so that another copy can begin.
+    void clear() {
+        flushPlaces();
+        places.clear();
+        libraries.clear();
     }
 
     private int placeOf(int database) {
@@ -44,12 +71,21 @@ final class StagedCopy {
                 + " next to the old one; with --flush, the import deletes the old one first");
     }
 
+    /// Like [#commit], but leaves no keys at all.
+    void commitOnlyLibraries(ImportState next) {
+        flushPlaces();
+        places.clear();
+        commit(next);
+    }
+
     /// Deletes the old copy, and puts the new one in its place.
     void commit(ImportState next) {
         run.writer.drain();
-        libraries.forEach(run::write);
+        run.changeLibraries(libraries);
         var commands = new ArrayList<ImportedCommand>();
-        old.forEach(database -> commands.add(ImportedCommand.of(database, "FLUSHDB")));
+        // A database without keys can still have popped jobs that wait for redelivery.
+        IntStream.range(0, Limits.DATABASES).filter(database -> !places.containsValue(database))
+                .forEach(database -> commands.add(ImportedCommand.of(database, "FLUSHDB")));
         // For each database, the place whose keys it has after the swaps so far.
         var contents = new ArrayList<>(IntStream.range(0, Limits.DATABASES).boxed().toList());
         places.forEach((database, place) -> {

@@ -1,7 +1,9 @@
 package org.bellwether.archive.resp;
 
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFileReader.RdbKey;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class KeyCounter implements RdbFileReader.Visitor {
     public long keys;
     public long libraries;
+    /// The databases that have keys.
+    public final Set<Long> databases = new HashSet<>();
     /// The database that is selected in the commands after a replica's snapshot.
     public int streamDatabase;
     /// What the node that has written the file has left out, and how often.
@@ -27,6 +31,7 @@ public final class KeyCounter implements RdbFileReader.Visitor {
     @Override
     public void onKeyEnd(RdbKey key, @Nullable String whyUnfit) {
         keys++;
+        databases.add(key.database());
     }
 
     @Override

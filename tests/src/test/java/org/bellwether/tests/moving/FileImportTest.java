@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.bellwether.archive.resp.RespOutput;
@@ -56,6 +57,7 @@ class FileImportTest {
 
     @BeforeEach
     void keepOneKey() throws IOException {
+        node.configSet(Map.of("maxmemory", "0", "maxmemory-policy", "noeviction"));
         load(Exit.OK, file(commands("SET old key", "FUNCTION FLUSH")));
     }
 
@@ -75,6 +77,21 @@ class FileImportTest {
             assertTrue(said.contains(reason), said);
         assertEquals(Set.of("old"), node.keys("*"));
         assertEquals("OK", node.set("old", "writable"));
+    }
+
+    /// For what only the cluster can tell.
+    private void assertChangesNothing(Path path, String reason) {
+        var before = Contents.of(node, node);
+        var said = load(Exit.NO, path);
+        Contents.assertSame(before, Contents.of(node, node));
+        assertTrue(said.contains(reason), said);
+        assertEquals("", Contents.say(node, "IMPORT", "STATE"));
+    }
+
+    private static byte[] inDatabases(int count, String command) throws IOException {
+        return commands(IntStream.range(0, count).boxed()
+                .flatMap(database -> Stream.of("SELECT " + database, command))
+                .toArray(String[]::new));
     }
 
     private Path file(byte[]... parts) throws IOException {
@@ -244,6 +261,7 @@ class FileImportTest {
     @Test
     void aCommandThatFailsLeavesACopyThatIsCalledIncomplete_andOnlyItsFileReplaces()
             throws IOException {
+        node.del("old");
         var saved = file(commands("SET text a", "INCR text", "SET later 1"));
         assertTrue(load(Exit.NO, saved).contains("an incomplete copy"));
         assertTrue(cluster.run(Exit.OK, "import", "status").contains("not complete"));
@@ -258,6 +276,75 @@ class FileImportTest {
         load(Exit.OK, file(commands("MSET first 1 kept 2 last 3", "MULTI",
                 "DEL first" + " absent".repeat(600_000) + " last", "INCR kept", "EXEC")));
         assertEquals(Arrays.asList(null, "3", null), node.mget("first", "kept", "last"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16})
+    void aCommandThatFailsLeavesTheOldKeysAndFunctions(int databases) throws IOException {
+        node.functionLoad("#!lua name=one\nredis.register_function('one', function() end)");
+        var start = commands("FLUSHALL", "FUNCTION FLUSH");
+        var keys = inDatabases(databases, "SET text a");
+        var saved = file(gzip(start), gzip(keys), gzip(commands("INCR text")));
+        assertChangesNothing(saved, "BGREWRITEAOF");
+        assertChangesNothing(file(start, keys, commands("FUNCTION LOAD nonsense")), "library");
+        assertTrue(load(Exit.OK, saved, "--check").contains("were not run"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16})
+    void commandsOnOtherDatabasesKeepTheirEffect(int databases) throws IOException {
+        load(Exit.OK, file(inDatabases(databases, "SET gone 1"), commands("FLUSHALL", "SELECT 0",
+                "MSET a 1 db 2 c 3", "MOVE a 15", "COPY db db DB 14", "SWAPDB 0 3", "SET d 4",
+                "SELECT 15", "RENAME a b", "SELECT 3", "MOVE c 4", "FLUSHDB", "SET e 5")));
+        assertEquals(Set.of("15 b", "14 db", "4 c", "0 d", "3 e"),
+                Contents.of(node, node).keySet());
+    }
+
+    @Test
+    void withoutAnEmptyDatabase_onlyASnapshotReplacesTheKeys() throws IOException {
+        load(Exit.OK, file(inDatabases(16, "SET old key")));
+        assertChangesNothing(file(commands("SET a 1")), "RDB file");
+        load(Exit.OK, file(rdb("REDIS0010")));
+    }
+
+    @Test
+    void aKilledImportLeavesTheOldKeys_whichOnlyFlushReplaces() throws IOException {
+        var saved = file(commands("INCR n,".repeat(300_000).split(",", 0)));
+        try (var importer = cluster.start("import", saved, "--flush")) {
+            Await.until(importer::text, () -> {
+                assertTrue(node.exists("old"));
+                return node.info("keyspace").contains("db15");
+            });
+        }
+        cluster.run(Exit.NO, "import", saved);
+        assertTrue(cluster.run(Exit.OK, "import", "cancel").contains("keys from before"));
+        assertEquals(Set.of("0 old"), Contents.of(node, node).keySet());
+    }
+
+    @Test
+    void aRenamedCommandGetsAdviceThatLosesNoWrite() throws IOException {
+        assertRefused(file(commands("SET a 1", "WIPE", "SET b 2")), "BGREWRITEAOF");
+        assertRefused(file(commands("SET a 1", "WIPE ASYNC", "SET b 2")), "BGREWRITEAOF");
+    }
+
+    @Test
+    void aSnapshotThatTheClusterCannotTakeLeavesTheOldKeys() throws IOException {
+        assertChangesNothing(file(rdb("REDIS0010", 245, "#!lua name=odd\nnonsense")), "library");
+        node.configSet("maxmemory", "2mb");
+        var value = "x".repeat(1_500_000);
+        assertChangesNothing(file(rdb("REDIS0010", 0, "a", value, 0, "b", value, 0, "c", value)),
+                "maxmemory");
+    }
+
+    @Test
+    void withoutRoomForTwoCopies_onlyASnapshotReplacesTheKeys() throws IOException {
+        var value = "x".repeat(1_500_000);
+        node.mset("old", value, "older", value);
+        node.configSet("maxmemory", "2mb");
+        assertChangesNothing(file(commands("SET a " + value, "SET b 1")), "RDB file");
+        load(Exit.OK, file(rdb("REDIS0010", 0, "a", value, 245,
+                "#!lua name=one\nredis.register_function('one', function() end)")));
+        assertEquals(1, node.functionList().size());
     }
 
     @Test
@@ -315,6 +402,8 @@ class FileImportTest {
     @Test
     void aPolicyThatMayEvictImportedKeysIsNamed() throws IOException {
         var saved = file(commands("SET k v"));
+        node.configSet(Map.of("maxmemory", "2mb", "maxmemory-policy", "allkeys-lru"));
+        load(Exit.OK, file(rdb("REDIS0010", 0, "large", "x".repeat(3_000_000))));
         node.configSet(Map.of("maxmemory", "1gb", "maxmemory-policy", "allkeys-lru"));
         assertTrue(load(Exit.OK, saved).contains("allkeys-lru evicts"));
         node.configSet("maxmemory", "0");

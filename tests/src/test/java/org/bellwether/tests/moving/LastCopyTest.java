@@ -150,6 +150,17 @@ class LastCopyTest {
     }
 
     @Test
+    void aSourceAboveMaxmemoryLeavesTheOldKeys() {
+        node.set("only", "here");
+        node.configSet("maxmemory", "2mb");
+        for (int i = 0; i < 5; i++)
+            redis.setrange("long" + i, 1 << 20, "x");
+        for (var mode : List.of("--scan=false", "--scan"))
+            assertSays("maxmemory", cluster.run(Exit.NO, "import", source.url(), "--flush", mode));
+        assertEquals(5, node.append("only", "!"));
+    }
+
+    @Test
     void aNewCopyReplacesTheOldOneInAllDatabases() {
         for (int database : List.of(3, 15))
             redis.copy("key1", "in" + database, database, false);

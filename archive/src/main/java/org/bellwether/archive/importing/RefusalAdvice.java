@@ -1,0 +1,37 @@
+package org.bellwether.archive.importing;
+
+/// Tells the operator what to do about a command that the cluster has refused.
+enum RefusalAdvice {
+    FOR_SERVER, FOR_FILE;
+
+    /// A file has the same command at each attempt, but a snapshot has only its result.
+    static final String WITHOUT_HISTORY = "To import an AOF's data without its past commands, run"
+            + " BGREWRITEAOF on its Redis, or import an RDB file or the running server";
+    static final String WITHOUT_SECOND_COPY = "An AOF is loaded next to the old keys; an RDB file"
+            + " or a running server needs no room for both";
+
+    /// Returns the refusal, followed by the advice.
+    ///
+    /// @param isStaged whether the command belongs to a [StagedCopy]
+    String after(String refusal, boolean isStaged) {
+        return refusal.replaceFirst("\\.$", "") + ". "
+                + (refusal.startsWith("OOM") ? ofSpace(refusal, isStaged) : ofCommand());
+    }
+
+    private String ofSpace(String refusal, boolean isStaged) {
+        var advice = (refusal.contains("'maxmemory'") ? "Raise maxmemory" : "Give the nodes room")
+                + ", and run the import again";
+        if (!isStaged) return advice;
+        return advice + ". " + switch (this) {
+            case FOR_SERVER -> "With --flush, it deletes the old copy first";
+            case FOR_FILE -> WITHOUT_SECOND_COPY;
+        };
+    }
+
+    private String ofCommand() {
+        return switch (this) {
+            case FOR_SERVER -> ImportException.BEGIN_AGAIN;
+            case FOR_FILE -> WITHOUT_HISTORY + ". --exclude skips a key that does not fit";
+        };
+    }
+}
