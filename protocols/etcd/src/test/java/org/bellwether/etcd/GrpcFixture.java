@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.bellwether.api.Command;
 import org.bellwether.etcd.proto.DeleteRangeRequest;
 import org.bellwether.etcd.proto.KeyValue;
 import org.bellwether.etcd.proto.LeaseGrantRequest;
@@ -95,6 +96,11 @@ abstract class GrpcFixture {
     long put(String key, String value) throws Exception {
         return PutResponse.parseFrom(call("KV/Put", "key: '%s' value: '%s'".formatted(key, value)))
                 .getHeader().getRevision();
+    }
+
+    /// Writes as the client of another protocol does.
+    void write(Command command) {
+        cluster.write(command);
     }
 
     RangeResponse range(String request) throws Exception {

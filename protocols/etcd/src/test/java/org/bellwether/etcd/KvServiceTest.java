@@ -3,6 +3,8 @@ package org.bellwether.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +107,17 @@ class KvServiceTest extends GrpcFixture {
                 textOf(response.getResponses(1).getResponseDeleteRange().getPrevKvsList()));
         assertEquals("k/a=3 k/c=4",
                 textOf(response.getResponses(3).getResponseRange().getKvsList()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KV/Put, k/a=", "KV/DeleteRange, ''"})
+    void previousValueThatIsTooLongIsAnError(String method, String left) throws Exception {
+        write(new Command.Put(Bytes.utf8("k/a"), Bytes.wrap(new byte[3_000_000])));
+
+        assertEquals("15 the write was applied, but the previous value of 'k/a' had 3000000 bytes,"
+                + " and this port returns at most 2097152",
+                errorOf(method, "key: 'k/a' prev_kv: true"));
+        assertEquals(left, contents());
     }
 
     /// Clients recognize these errors by their text.

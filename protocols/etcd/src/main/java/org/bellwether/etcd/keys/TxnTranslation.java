@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Item;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Result;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
@@ -165,9 +166,16 @@ final class TxnTranslation {
                 .build();
     }
 
-    /// The write is applied, so a value that is too long is left out instead of being an error.
     private static List<KeyValue> previousIn(Result result) {
         return ((Result.Range) result).items().stream().filter(Item::isString)
-                .map(item -> EtcdTerms.keyValueOf(item, item.hasValue())).toList();
+                .map(TxnTranslation::previousOf).toList();
+    }
+
+    /// The write is applied, so the error has a status after which clients do not repeat it.
+    private static KeyValue previousOf(Item item) {
+        if (item.hasValue()) return EtcdTerms.keyValueOf(item, true);
+        throw RpcError.Code.DATA_LOSS.error("the write was applied, but the previous value of '"
+                + item.key() + "' had " + item.bytes() + " bytes, and this port returns at most "
+                + Limits.ITEM_BYTES_MAX);
     }
 }

@@ -22,6 +22,7 @@ public final class RpcError extends RuntimeException {
         UNIMPLEMENTED(12, 501), //
         INTERNAL(13, 500), //
         UNAVAILABLE(14, 503), //
+        DATA_LOSS(15, 500), //
         UNAUTHENTICATED(16, 401);
 
         final int number;
