@@ -2,6 +2,7 @@ package org.bellwether.resp;
 
 import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Listing;
+import org.bellwether.api.OutcomeException;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.node.LocalCluster;
@@ -67,6 +72,7 @@ class SeveralNodesTest {
         var store = node.node.store();
         var scripts = new RespScripts(store, ClusterSecurity.alwaysOpen(loops.next()));
         var backend = new RespBackend(new RespNode(store, store, store, loops.next()), scripts);
+        backend.node().setRedelivery(node.node.redelivery());
         servers.add(new RespServer(backend, "test", RespConfig.DEFAULT));
         loops.next().execute(() -> {
             node.node.runPrograms(scripts);
@@ -124,6 +130,46 @@ class SeveralNodesTest {
         var again = subscribe(replica, "news");
         client.say("PUBLISH news later");
         assertHears(again, "later");
+    }
+
+    /// A worker of Celery then closes all its connections, also one with a job on its way.
+    @Test
+    void aDisconnectedSubscriberCountsAsAFailureForRedelivery() throws IOException {
+        client.say("CONFIG SET redeliver-prefixes jobs");
+        client.say("RPUSH jobs one");
+        var subscriber = subscribe(replica, "news");
+        var worker = connect(replica);
+        assertEquals("one", worker.say("RPOP jobs"));
+        replica.transport.dropsReceived = PeerMessage.Published.class::isInstance;
+        client.say("PUBLISH news lost");
+        subscriber.assertEnded();
+        worker.close();
+        assertEquals(List.of("jobs", "one"), client.say("BRPOP jobs 20"));
+    }
+
+    @Test
+    void messagesFromBeforeItsStartDisconnectNoSubscriberOfANode() throws Exception {
+        client.say("PUBLISH news old");
+        for (int round = 0; round < 3; round++) {
+            replica.stop();
+            replica = cluster.start(replica.self);
+            openPort(replica);
+            await("a message of the leader", () -> replica.view().leader() != null);
+            var subscriber = subscribe(replica, "news");
+            client.say("PUBLISH news new");
+            assertHears(subscriber, "new");
+        }
+    }
+
+    @Test
+    void aSlowLeaderKeepsItsNewSubscribers() throws IOException {
+        leader.transport.dropsReceived = PeerMessage.Consensus.class::isInstance;
+        await("a delay",
+                () -> Objects.requireNonNull(leader.view().staleness()).toMillis() > 1_200);
+        var subscriber = subscribe(leader, "news");
+        client.send("EVAL", PUBLISH_IN_LOG, "0");
+        leader.transport.dropsReceived = _ -> false;
+        assertHears(subscriber, "logged");
     }
 
     @Test
@@ -201,6 +247,44 @@ class SeveralNodesTest {
             }
             assertEquals(4_001, ((List<?>) lister.read()).size());
         }
+    }
+
+    @Test
+    void manyKeysCommandsEndNoListingOfAnotherClient() throws IOException {
+        client.eval("for i = 1, 9000 do redis.call('set', 'm' .. i, 1) end");
+        var listing = new CompletableFuture<Listing>();
+        loops.next().execute(() -> leader.node.store().list(Bytes.EMPTY, Consistency.LOCAL,
+                LocalCluster.TIMEOUT, listing::complete,
+                refused -> listing.completeExceptionally(new OutcomeException(refused))));
+        var idle = listing.join();
+        var listers = new ArrayList<RespClient>();
+        for (int i = 0; i < 4 * Limits.LISTINGS_MAX; i++)
+            listers.add(connect(leader));
+        for (var lister : listers)
+            lister.line("KEYS *9000");
+        for (var lister : listers) {
+            while (!lister.hasReply())
+                client.say("INCR n");
+            assertEquals(List.of("m9000"), lister.read());
+        }
+        assertTrue(CompletableFuture.supplyAsync(idle::isOpen, loops.next()).join());
+    }
+
+    @Test
+    void aPauseDoesNotWaitForTransactionsThatBeginDuringIt() throws IOException {
+        var readers = List.of(connect(replica), connect(replica));
+        var operator = connect(replica);
+        int ahead = 500;
+        for (int sent = 0; !operator.hasReply(); sent++) {
+            if (sent == ahead) operator.line("CLIENT PAUSE 600000 WRITE");
+            for (var reader : readers) {
+                for (var line : List.of("MULTI", "GET n", "EXEC")) {
+                    reader.line(line);
+                    if (sent >= ahead) reader.read();
+                }
+            }
+        }
+        assertEquals("+OK", operator.read());
     }
 
     /// An operator pauses the clients, and then copies the data.

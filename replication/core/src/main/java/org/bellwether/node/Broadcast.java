@@ -101,6 +101,11 @@ final class Broadcast implements NodeLinks {
         return leader == null || !core.leads() && !transport.isLinked(leader);
     }
 
+    /// A node that has just started finds its gap at once, and not when it has subscribers.
+    void linkOpened(NodeId peer) {
+        if (sent != null) context.send(peer, sent);
+    }
+
     void onHeartbeat(Raft core) {
         if (sent != null) sendToAll(sent);
         core.membership().removed().forEach(heard::remove);

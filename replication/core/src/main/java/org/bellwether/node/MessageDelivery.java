@@ -77,11 +77,12 @@ final class MessageDelivery {
         listeners.forEach(Messages.Listener::lost);
     }
 
-    /// See [Messages#isBehindLog].
+    /// See [Messages#isBehindLog]. However slow a leader is, no node is ahead of it in its term.
     boolean isBehindLog(Raft core) {
         var freshAsOf = reads.freshAsOfNanos();
         long applied = state.storage().appliedIndex();
-        return freshAsOf == null || loop.nanoTime() - freshAsOf > LAG_MAX.toNanos()
+        return freshAsOf == null
+                || !core.leads() && loop.nanoTime() - freshAsOf > LAG_MAX.toNanos()
                 || applied < core.base().index() || applied > core.last().index()
                 || core.termAt(applied) != core.term();
     }

@@ -105,6 +105,11 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     }
 
     @Override
+    public void outgoingOpened(NodeId peer) {
+        context.guard(() -> broadcast.linkOpened(peer));
+    }
+
+    @Override
     public void outgoingClosed(NodeId peer) {
         context.guard(() -> {
             repliesLost(peer);

@@ -62,6 +62,9 @@ public interface Transport extends AutoCloseable {
         /// @param where address of the other process, and what is known about it
         void duplicateFound(String where);
 
+        /// The connection to this peer is up, and has carried no message yet.
+        default void outgoingOpened(NodeId peer) {}
+
         /// The connection to this peer was closed. Messages on it may or may not have arrived.
         void outgoingClosed(NodeId peer);
     }

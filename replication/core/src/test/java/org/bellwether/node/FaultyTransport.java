@@ -58,6 +58,11 @@ public final class FaultyTransport implements Transport {
             }
 
             @Override
+            public void outgoingOpened(NodeId peer) {
+                receiver.outgoingOpened(peer);
+            }
+
+            @Override
             public void outgoingClosed(NodeId peer) {
                 receiver.outgoingClosed(peer);
             }

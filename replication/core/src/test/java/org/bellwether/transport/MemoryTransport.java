@@ -118,7 +118,9 @@ final class MemoryTransport implements Transport {
     }
 
     void up(MemoryLink link) {
-        if (!closed && !link.isClosed()) up.put(link.to().self(), link);
+        if (closed || link.isClosed()) return;
+        up.put(link.to().self(), link);
+        if (receiver != null) receiver.outgoingOpened(link.to().self());
     }
 
     void down(MemoryLink link) {

@@ -375,6 +375,10 @@ public final class NettyTransport implements Transport {
         if (!closed && receiver != null) receiver.duplicateFound(where);
     }
 
+    void opened(NodeId peer) {
+        if (!closed && receiver != null) receiver.outgoingOpened(peer);
+    }
+
     void undelivered(NodeId peer) {
         if (!closed && receiver != null) receiver.outgoingClosed(peer);
     }

@@ -199,6 +199,7 @@ final class OutgoingLink {
         lastError = "";
         sendBuffer = new SendBuffer(dialed);
         log.debug("Link to {} at {} is up", peer.name(), peer.peer());
+        owner.opened(peer.id());
     }
 
     private void reportUnreachable(String reason) {

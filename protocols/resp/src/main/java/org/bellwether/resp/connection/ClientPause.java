@@ -36,8 +36,12 @@ public final class ClientPause {
     /// Runs a task once the writes from before the pause have their outcomes, or the pause ends. A
     /// copy of the data that is made earlier would lack writes that are acknowledged afterwards.
     public void afterStartedWrites(Runnable task) {
-        if (isActive() && connections.get().stream().anyMatch(RespConnection::isWriting)) {
-            var _ = loop.schedule(() -> afterStartedWrites(task), CHECK_MILLIS,
+        after(connections.get().stream().flatMap(RespConnection::runningWrites).toList(), task);
+    }
+
+    private void after(List<RespRequest> writes, Runnable task) {
+        if (isActive() && writes.stream().anyMatch(each -> each.isWanted() && !each.isAnswered())) {
+            var _ = loop.schedule(() -> after(writes, task), CHECK_MILLIS,
                     TimeUnit.MILLISECONDS);
         } else {
             task.run();

@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// twice. A [Listing] ensures that. A node has only few of them, so this opens one, and starts
 /// again, only after a write between two pages.
 public final class KeyListing implements Consumer<Outcome> {
+    /// The commands that hold the listings read all their pages first.
+    private static final Duration LISTING_WAIT_MAX = Duration.ofSeconds(60);
+
     private final RespRequest request;
     private final Bytes prefix;
     private final Predicate<byte[]> condition;
@@ -91,7 +95,7 @@ public final class KeyListing implements Consumer<Outcome> {
         encodedPages.clear();
         count = 0;
         bytes = 0;
-        request.session().server().store().list(prefix, Consistency.LOCAL, RespRequest.TIMEOUT,
+        request.session().server().store().list(prefix, Consistency.LOCAL, LISTING_WAIT_MAX,
                 opened -> {
                     listing = opened;
                     readPage(null);

@@ -2,6 +2,7 @@ package org.bellwether.resp.connection;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Stream;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.resp.pubsub.PushConnection;
 import org.jspecify.annotations.Nullable;
@@ -123,9 +124,9 @@ final class PendingRequests {
         return scripts;
     }
 
-    /// Whether a started write has no outcome yet. Blocking commands do not count.
-    boolean isWriting() {
-        return started.stream().anyMatch(each -> (each.runsAsWrite() || each.isExec())
+    /// Returns the started writes that have no outcome yet. Blocking commands do not count.
+    Stream<RespRequest> runningWrites() {
+        return started.stream().filter(each -> (each.runsAsWrite() || each.isExec())
                 && !each.blocks() && !each.isAnswered());
     }
 

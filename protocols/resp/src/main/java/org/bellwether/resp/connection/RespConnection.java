@@ -8,6 +8,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.bellwether.frontend.connections.ClientConnection;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.ClientQuota;
@@ -296,6 +297,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     @Override
     public void closeAtGap() {
         server.onSubscriberGap(channel());
+        // A worker of Celery then closes all its connections, and drops a job that is on its way.
+        pops.onRequestDropped();
         session().stopListening();
         dismiss();
         blocking.onRetired();
@@ -496,8 +499,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         blocking.onRetired();
     }
 
-    boolean isWriting() {
-        return pending.isWriting();
+    Stream<RespRequest> runningWrites() {
+        return pending.runningWrites();
     }
 
     boolean hasRequests() {

@@ -33,11 +33,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Many clients read only the first page. So a new listing takes the place of the one that was unused for the longest
 /// time, and waits while all are being read.
+///
+/// Many `KEYS` commands can run at once, and each closes its listing when it is done. They have
+/// places of their own, so that they end no other client's listing.
 final class Listings {
     private static final Duration IDLE_MAX = Duration.ofSeconds(60);
     /// The values that an unused listing keeps must not cause the node to refuse writes.
     private static final Duration IDLE_MAX_IF_CONGESTED = Duration.ofSeconds(2);
     private static final int PAGES_WAITING_MAX = 64;
+    private static final int SCAN_PLACES = PAGES_WAITING_MAX - Limits.LISTINGS_MAX;
     private static final int UNOPENED_MAX = 4_096;
     private static final Outcome BUSY = new Outcome.Overloaded(Outcome.Busy.FULL,
             Limits.LISTINGS_MAX + " listings of keys are being read");
@@ -92,7 +96,8 @@ final class Listings {
     /// Returns null if there are too many listings, and all of them are being read.
     @Nullable
     Listing begin(Bytes prefix) {
-        if (open.size() >= Limits.LISTINGS_MAX) {
+        long scans = open.stream().filter(each -> each.isCheapScan).limit(SCAN_PLACES).count();
+        if (open.size() - scans >= Limits.LISTINGS_MAX) {
             var unused = open.stream().filter(each -> each.pages == 0).findFirst();
             if (unused.isEmpty()) return null;
             unused.get().close();
@@ -149,6 +154,8 @@ final class Listings {
         private long usedNanos = loop.nanoTime();
         /// The number of pages that are being read.
         private int pages;
+        /// Whether it serves [#scan], and needs no memory for the order of many keys.
+        private boolean isCheapScan;
         private boolean closed;
 
         Open(Bytes prefix, KeyView view) {
@@ -187,6 +194,7 @@ final class Listings {
         @Override
         public void scan(Read.ScanDatabase scan, Duration timeout,
                 Consumer<? super Outcome> reply) {
+            isCheapScan = !view.rows().hasSlowFirstScan();
             readPage(timeout, reply, () -> {
                 var page = new Outcome.Applied(view.page(scan), revision());
                 return () -> reply.accept(page);
