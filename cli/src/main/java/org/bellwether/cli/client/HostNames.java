@@ -3,6 +3,7 @@ package org.bellwether.cli.client;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.bellwether.api.Address;
 
@@ -23,6 +24,23 @@ public final class HostNames {
             }
         }
         return all;
+    }
+
+    /// Whether an address is in both lists, perhaps under another name.
+    public static boolean overlap(List<Address> some, List<Address> others) {
+        return some.stream().anyMatch(one -> others.stream()
+                .anyMatch(other -> abbreviates(one, other) || abbreviates(other, one)))
+                || !Collections.disjoint(resolve(some), resolve(others));
+    }
+
+    /// The name of a pod does not resolve while the pod starts, so the text must suffice.
+    private static boolean abbreviates(Address brief, Address full) {
+        return brief.port() == full.port() && (full.host() + ".").startsWith(brief.host() + ".");
+    }
+
+    private static List<Address> resolve(List<Address> nodes) {
+        return nodes.stream().flatMap(node -> addresses(node.host()).stream()
+                .map(host -> new Address(host, node.port()))).toList();
     }
 
     /// Returns addresses of one kind, because a machine with an IPv4 and an IPv6 address is one node.

@@ -41,6 +41,7 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.server.folder.FolderOwner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -311,10 +312,7 @@ public final class ServeCommand implements Runnable {
             if (rejoining.idleAfter(why, log)) return;
             owner.close();
             halt(log, output, why);
-        }, isNew || join.isEmpty()
-                ? _ -> null
-                : new JoinCheck(dir, NodeUrl.addresses(join), hasToken(), bootstrap.isEnabled(),
-                        log));
+        }, isNew ? _ -> null : checkOfMember(log));
         owner.ignoreSignals();
         if (host != null) ListenHost.remember(dir, host);
         bootstrap.watchClusterFile(server);
@@ -350,6 +348,13 @@ public final class ServeCommand implements Runnable {
                     .start(new JoinProgress(self.name(), server.http(), login));
         }
         awaitSignal();
+    }
+
+    private FolderCluster.Check checkOfMember(Logger log) {
+        var contacts = NodeUrl.addresses(join);
+        var check = new CopyCheck(dir, contacts, bootstrap.isEnabled());
+        if (contacts.isEmpty()) return check;
+        return check.andThen(new JoinCheck(dir, contacts, hasToken(), bootstrap.isEnabled(), log));
     }
 
     /// A node that has joined needs no token, so its file may be gone.

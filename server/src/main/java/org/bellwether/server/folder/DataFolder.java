@@ -16,6 +16,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.RemovedException;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.disk.Folders;
+import org.bellwether.log.Identity;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.server.config.StartException;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class DataFolder {
             .compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     private static final String RESTORING = "restoring";
     private static final String DUPLICATE = "duplicate";
+    private static final String COPY = "copy";
 
     private DataFolder() {}
 
@@ -172,6 +174,29 @@ public final class DataFolder {
         } catch (IOException ignored) {
             // The next start asks there in vain.
         }
+    }
+
+    /// Notes that the original of this directory was found running, so this one is out of date.
+    static void writeCopyNote(Path dir, Identity identity) {
+        try {
+            AtomicFile.replace(dir.resolve(COPY), copyText(identity).getBytes(ISO_8859_1));
+        } catch (IOException broken) {
+            log.warn("cannot note that {} is a copy: {}", dir, broken.toString());
+        }
+    }
+
+    /// Returns null if there is no note, or if it is from before a recovery or a new join.
+    static @Nullable Path findCopyNote(Path dir, Identity identity) {
+        var note = dir.resolve(COPY);
+        try {
+            return Files.readString(note, ISO_8859_1).equals(copyText(identity)) ? note : null;
+        } catch (IOException none) {
+            return null;
+        }
+    }
+
+    private static String copyText(Identity identity) {
+        return "a copy of node " + identity.node() + " of cluster " + identity.cluster() + "\n";
     }
 
     static void deletePid(Path dir) {

@@ -7,12 +7,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isAlone  whether the node has created this cluster by `--new`, and is its only member
 /// @param isSecure whether the cluster has a certificate authority
-public record FolderCluster(ClusterId id, boolean isAlone, boolean isSecure) {
+/// @param change   null if the node keeps its address, or has never run in this cluster
+public record FolderCluster(ClusterId id, boolean isAlone, boolean isSecure,
+        @Nullable AddressChange change) {
     /// Decides whether a node may start, before it opens any port.
     @FunctionalInterface
     public interface Check {
         /// Returns why the node must not start; null if it may.
         @Nullable
         String refusalOf(FolderCluster cluster);
+
+        /// Runs `next` only if this check lets the node start.
+        default Check andThen(Check next) {
+            return cluster -> {
+                var refusal = refusalOf(cluster);
+                return refusal == null ? next.refusalOf(cluster) : refusal;
+            };
+        }
     }
 }

@@ -56,6 +56,7 @@ public final class NodeFolder implements AutoCloseable {
     private final SecurityRecord latestSecurity;
     private final Member listed;
     private final List<Address> formerAddresses;
+    private final long lastTerm;
     /// The log for [#readClosedLog]. Used on the disk thread.
     private @Nullable SegmentedLog reopened;
 
@@ -69,6 +70,7 @@ public final class NodeFolder implements AutoCloseable {
         var history = MemberHistory.read(log, recovered, identity.node(), FORMER_ADDRESSES_MAX + 2);
         var listed = joinRecord(dir, identity, recovered, history);
         this.listed = listed.self();
+        this.lastTerm = recovered.last().term();
         this.latestSecurity = Membership.decode(recovered.memberships().getLast().payload())
                 .security();
         this.http = config.http() == null ? listed.self().http() : config.http();
@@ -238,6 +240,7 @@ public final class NodeFolder implements AutoCloseable {
     /// Returns where and how another process runs as this node; null if none is found.
     public @Nullable String findDuplicate(NodeTls tls) {
         var found = DuplicateProbe.findRunning(identity, listed.peer(), self().peer(), tls);
+        if (found != null && hasNewAddress()) DataFolder.writeCopyNote(dir, identity);
         var noted = DataFolder.readDuplicate(dir);
         if (found != null || noted == null) return found;
         found = DuplicateProbe.findRunning(identity, noted, self().peer(), tls);
@@ -274,9 +277,19 @@ public final class NodeFolder implements AutoCloseable {
         boolean hasJoined = Files.exists(dir.resolve(JoinFiles.MEMBERSHIP));
         // Tables have an origin after a restore, a recovery or a snapshot.
         boolean hasInherited = !tables.storage().origin().isEmpty();
-        return new FolderCluster(identity.cluster(),
-                joinRecord.contacts().size() == 1 && !hasJoined && !hasInherited,
-                latestSecurity.version() > 0);
+        boolean isOnlyMember = joinRecord.contacts().size() == 1;
+        // The log of a restored or recovered node ends in term 1 until its first election.
+        boolean isFirstStart = isOnlyMember && hasInherited && lastTerm == 1;
+        var change = hasNewAddress() && !isFirstStart
+                ? new AddressChange(listed, self(), joinRecord.contacts(),
+                        DataFolder.findCopyNote(dir, identity))
+                : null;
+        return new FolderCluster(identity.cluster(), isOnlyMember && !hasJoined && !hasInherited,
+                latestSecurity.version() > 0, change);
+    }
+
+    private boolean hasNewAddress() {
+        return !listed.peer().equals(self().peer());
     }
 
     public Path dir() {

@@ -1,5 +1,7 @@
 package org.bellwether.tests.harness;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,16 @@ public final class LocalServers implements AutoCloseable {
         return new Founder(dir.resolve("n" + number), "n" + number,
                 new Address("127.0.0.1", ports + number - 1),
                 new Address("127.0.0.1", ports + number + 3));
+    }
+
+    /// Copies the directory of a stopped node to that of another number, and returns that node.
+    public Founder copy(Founder original, int number) throws IOException {
+        var copy = node(number);
+        try (var all = Files.walk(original.dir())) {
+            for (var each : all.toList())
+                Files.copy(each, copy.dir().resolve(original.dir().relativize(each)));
+        }
+        return copy;
     }
 
     public Server start(Founder node) throws StartException {
