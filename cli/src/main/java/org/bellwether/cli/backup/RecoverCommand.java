@@ -1,13 +1,23 @@
 package org.bellwether.cli.backup;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
+import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.RespAddresses;
+import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.client.PortState;
+import org.bellwether.cli.login.LocalNodes;
+import org.bellwether.cli.login.LoginOptions;
+import org.bellwether.cli.options.Addresses;
+import org.bellwether.cli.options.Durations;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.FolderOwner;
@@ -30,8 +40,20 @@ public final class RecoverCommand implements Runnable {
     private @Nullable StorageKind storage;
 
     @Option(names = "--cluster", paramLabel = "ID",
-            description = "Do nothing unless the node belongs to this cluster. A recovery changes the ID, so the command can then run before every start.")
+            description = "Do nothing unless the node belongs to this cluster, and the running nodes have no quorum, even with this one. A recovery changes the ID, so the command can then run before every start.")
     private @Nullable UUID cluster;
+
+    @Option(names = "--wait", paramLabel = "TIME", converter = Durations.class,
+            description = "With --cluster: how long to wait for voters that do not answer, because they may be starting (default: 0s).")
+    private Duration wait = Duration.ZERO;
+
+    @Option(names = "--advertise-peer", paramLabel = "HOST:PORT", converter = Addresses.class,
+            description = "The peer address that the node will have. If it had another, the directory is a copy, such as a disk snapshot: the new cluster is then separate, and the original can keep running.")
+    private @Nullable Address peer;
+
+    @Option(names = "--advertise-http", paramLabel = "HOST:PORT", converter = Addresses.class,
+            description = "With --advertise-peer: the HTTP address that the node will have.")
+    private @Nullable Address http;
 
     @Option(names = "--force", description = "Confirm that the old cluster is abandoned. Required.")
     private boolean force;
@@ -44,33 +66,75 @@ public final class RecoverCommand implements Runnable {
                     + " Use --force if a majority"
                     + " of voters is permanently lost. Nothing was changed");
         }
+        if ((http == null) != (peer == null))
+            throw new Failure(Exit.USAGE, "give both --advertise-http and --advertise-peer");
+        if (cluster == null && !wait.isZero())
+            throw new Failure(Exit.USAGE, "--wait needs --cluster");
         try (var owner = FolderOwner.keep(dir)) {
             if (cluster != null && !new ClusterId(cluster).equals(ClusterRecovery.clusterOf(dir))) {
                 System.out.println(
                         dir + " has no node of cluster " + cluster + "; nothing was changed");
                 return;
             }
-            var done = ClusterRecovery.recover(dir, storage);
-            System.out.println("%s is now node %s of a new cluster, %s, of one node (before: %s)"
-                    .formatted(dir, done.self().name(), done.created(), done.lost()));
-            System.out.println("kept: %d keys at revision %d, log entries up to %d".formatted(
-                    done.keys(), done.revision(), done.last()));
-            System.out.println("known to be committed: up to %d; %d later ones may never have been"
-                    .formatted(done.committed(), done.last() - done.committed())
-                    + " acknowledged");
-            System.out.println("lost: all later entries that only the other nodes had, after entry "
-                    + done.last());
-            System.out.println(
-                    """
-                            on the machines of all other old nodes, disable the service before they return: \
-                            systemctl disable --now bellwether
-                              an old node stops by itself only once it reaches this node at %s"""
-                            .formatted(done.self().peer()));
-            System.out.println(NextStep.start(dir, owner, ""));
-            warnIfMajorityRuns(done);
+            var copyAt = addressesOfCopy();
+            if (copyAt != null) {
+                recoverCopy(copyAt, owner);
+            } else if (cluster == null || confirmQuorumLoss()) {
+                recoverInPlace(owner);
+            }
         } catch (StartException refused) {
             throw new Failure(Exit.USAGE, FailureReason.of(refused));
         }
+    }
+
+    /// Returns null if the node stays where it was.
+    private @Nullable PublicAddresses addressesOfCopy() throws StartException {
+        if (http == null || peer == null) return null;
+        return HostNames.overlap(List.of(peer), List.of(ClusterRecovery.survivorIn(dir).peer()))
+                ? null
+                : new PublicAddresses(http, peer, RespAddresses.NONE);
+    }
+
+    /// An objection is no error, so that the node starts afterwards and returns to its cluster.
+    private boolean confirmQuorumLoss() throws StartException {
+        var objection = new QuorumLossCheck(ClusterRecovery.survivorIn(dir),
+                LoginOptions.ofNode(LocalNodes.in(dir))).findObjection(wait);
+        if (objection == null) return true;
+        System.out.println(objection + "; nothing was changed. To recover anyway, empty the other"
+                + " nodes, or omit --cluster. For a copy, give its own addresses with"
+                + " --advertise-http and --advertise-peer");
+        return false;
+    }
+
+    private void recoverCopy(PublicAddresses at, FolderOwner owner) throws StartException {
+        report(ClusterRecovery.recover(dir, storage, at));
+        System.out.println("the original cluster is not affected; this one has its users and CA");
+        System.out.println(NextStep.start(dir, owner, ""));
+    }
+
+    private void recoverInPlace(FolderOwner owner) throws StartException {
+        var done = ClusterRecovery.recover(dir, storage);
+        report(done);
+        System.out.println(
+                """
+                        on the machines of all other old nodes, disable the service before they return: \
+                        systemctl disable --now bellwether
+                          an old node stops by itself only once it reaches this node at %s"""
+                        .formatted(done.self().peer()));
+        System.out.println(NextStep.start(dir, owner, ""));
+        warnIfMajorityRuns(done);
+    }
+
+    private void report(ClusterRecovery.Summary done) {
+        System.out.println("%s is now node %s of a new cluster, %s, of one node (before: %s)"
+                .formatted(dir, done.self().name(), done.created(), done.lost()));
+        System.out.println("kept: %d keys at revision %d, log entries up to %d".formatted(
+                done.keys(), done.revision(), done.last()));
+        System.out.println("known to be committed: up to %d; %d later ones may never have been"
+                .formatted(done.committed(), done.last() - done.committed())
+                + " acknowledged");
+        System.out.println("lost: all later entries that only the other nodes had, after entry "
+                + done.last());
     }
 
     /// The recovery harms no other node until this one starts.

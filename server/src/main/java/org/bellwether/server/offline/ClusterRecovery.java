@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.raft.Membership;
+import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
@@ -24,6 +27,7 @@ import org.bellwether.server.folder.Tables;
 import org.bellwether.server.folder.TablesCopy;
 import org.bellwether.server.folder.TablesOwner;
 import org.bellwether.server.transport.Lineage;
+import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +57,13 @@ public final class ClusterRecovery {
     ///                        little space; the folder is unchanged then
     public static Summary recover(Path dir, @Nullable StorageKind defaultKind)
             throws StartException {
+        return recover(dir, defaultKind, null);
+    }
+
+    /// @param copyAt the node's addresses if the directory is a copy; else null. The cluster of a
+    ///               copy is no successor, so it stops no node of the original, even at its address
+    public static Summary recover(Path dir, @Nullable StorageKind defaultKind,
+            @Nullable PublicAddresses copyAt) throws StartException {
         var old = dir.resolve(DataFolder.OLD_LOG);
         boolean hasLog = Bootstrap.isNode(dir);
         if (!hasLog && !Files.exists(old)) throw new StartException("there is no node in " + dir);
@@ -63,8 +74,11 @@ public final class ClusterRecovery {
                         TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
                     return copy.open(defaultKind);
                 })) {
-            var founding = hasLog ? null : unfinishedMembership(dir, node);
-            if (founding == null) founding = convertTables(dir, copy, node);
+            var planned = copyAt == null
+                    ? successorOf(dir, node)
+                    : unrelatedCluster(founder(dir, node).name(), copyAt);
+            var founding = hasLog ? null : unfinishedMembership(dir, node, planned);
+            if (founding == null) founding = convertTables(dir, copy, node, planned);
             // The new log belongs to the new cluster, and so must the tables.
             TablesOwner.write(copy.path(), founding.cluster());
             var summary = summary(node, founding);
@@ -92,7 +106,7 @@ public final class ClusterRecovery {
 
     /// Returns the cluster that [#recover] would abandon, or null if the directory has no node.
     public static @Nullable ClusterId clusterOf(Path dir) throws StartException {
-        var log = dir.resolve(Bootstrap.isNode(dir) ? DataFolder.LOG : DataFolder.OLD_LOG);
+        var log = logOf(dir);
         if (!Files.exists(log)) return null;
         try (var disk = new FolderDisk(log)) {
             return SegmentedLog.identify(disk).cluster();
@@ -100,6 +114,31 @@ public final class ClusterRecovery {
             throw new StartException("cannot read the node in " + dir + ": " + broken.getMessage(),
                     broken);
         }
+    }
+
+    /// A stopped node and its cluster, as its log lists them.
+    public record Survivor(ClusterId cluster, NodeId id, Address peer, List<Member> members) {
+        /// Whether a recovery has made that cluster from this node's.
+        public boolean isReplacedBy(ClusterId other) {
+            return Lineage.succeeds(other, cluster);
+        }
+    }
+
+    /// Reads only the log.
+    public static Survivor survivorIn(Path dir) throws StartException {
+        var log = logOf(dir);
+        if (!Files.exists(log)) throw new StartException("there is no node in " + dir);
+        try (var node = StoppedNode.open(dir, log, _ -> new Tables(new MemoryStorage(), null))) {
+            return new Survivor(node.identity.cluster(), node.identity.node(),
+                    founder(dir, node).peer(), node.lastMembership().members());
+        } catch (IOException broken) {
+            throw new StartException("cannot read the node in " + dir + ": " + broken.getMessage(),
+                    broken);
+        }
+    }
+
+    private static Path logOf(Path dir) throws StartException {
+        return dir.resolve(Bootstrap.isNode(dir) ? DataFolder.LOG : DataFolder.OLD_LOG);
     }
 
     private static Identity identity(Membership founding) {
@@ -116,11 +155,11 @@ public final class ClusterRecovery {
 
     /// Returns the new cluster's membership if an interrupted recovery has converted the tables for
     /// it already, else null.
-    private static @Nullable Membership unfinishedMembership(Path dir, StoppedNode node)
-            throws IOException {
+    private static @Nullable Membership unfinishedMembership(Path dir, StoppedNode node,
+            Membership planned) throws IOException {
         var founding = node.newClusterMembership();
         if (founding == null) return null;
-        var self = founder(dir, node);
+        var self = planned.members().getFirst();
         var found = founding.members().getFirst();
         if (founding.members().size() == 1 && found.name().equals(self.name())
                 && found.peer().equals(self.peer()))
@@ -130,9 +169,9 @@ public final class ClusterRecovery {
                 + dir.resolve(Tables.FOLDER));
     }
 
-    private static Membership convertTables(Path dir, TablesCopy copy, StoppedNode node)
-            throws StartException, IOException {
-        var founding = successorOf(dir, node)
+    private static Membership convertTables(Path dir, TablesCopy copy, StoppedNode node,
+            Membership planned) throws StartException, IOException {
+        var founding = planned
                 .withSecurity(OfflineSecurity.inherit(security(dir, node)))
                 .withScripts(node.lastMembership().scripts());
         // Also applies the uncommitted end of the log, because some of it may have been
@@ -154,6 +193,12 @@ public final class ClusterRecovery {
         return new Membership(Lineage.successorOf(old.cluster(), Bootstrap.newId().uuid()),
                 List.of(new Member(wasRemoved ? Bootstrap.newId() : old.node(), self.name(), true,
                         self.peer(), self.http(), self.resp())))
+                .withVotersTarget(Membership.VOTERS_TARGET);
+    }
+
+    private static Membership unrelatedCluster(String name, PublicAddresses at) {
+        return new Membership(new ClusterId(Bootstrap.newId().uuid()),
+                List.of(new Member(Bootstrap.newId(), name, true, at.peer(), at.http(), at.resp())))
                 .withVotersTarget(Membership.VOTERS_TARGET);
     }
 
