@@ -72,6 +72,8 @@ public final class BackupNote {
         LOG_PROGRESS,
         /// When the uploader last found that entries or objects are missing.
         GAP,
+        /// 1 if the [ForkCheck] has found entries of a copy, or of the original, in the archive.
+        FORKED,
         /// A number that rises with each request to upload the log now and check the chain.
         SYNC_WANTED,
         /// The last of these requests that has succeeded or failed.

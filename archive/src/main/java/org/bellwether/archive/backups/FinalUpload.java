@@ -73,6 +73,7 @@ public final class FinalUpload {
     }
 
     private void upload(EntrySource entries) throws IOException {
+        ForkCheck.requireNoFork(note);
         if (note.number(Field.FULL_INDEX) == 0)
             throw new IOException(BackupHealth.STARTING.warning());
         if (note.isChainBroken()) throw new IOException(BackupHealth.BROKEN.warning());

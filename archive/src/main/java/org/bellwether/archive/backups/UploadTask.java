@@ -107,7 +107,9 @@ abstract sealed class UploadTask permits FullBackupTask, LogUploadTask {
             node.change(note -> note.with(Field.SYNC_KNOWN, note.number(Field.CHOSEN)));
             var key = readKey();
             if (store == null) store = node.schedule().to().open();
-            archive = new ClusterArchive(store, node.cluster(), key);
+            var opened = new ClusterArchive(store, node.cluster(), key);
+            ForkCheck.run(opened, node);
+            archive = opened;
         }
         var pause = step(archive);
         node.change(note -> note.with(errorField, ""));

@@ -1,0 +1,54 @@
+package org.bellwether.archive.backups;
+
+import java.io.IOException;
+import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.DamagedObjectException;
+import org.bellwether.archive.backups.format.LogPart;
+import org.bellwether.archive.backups.format.WrongKeyException;
+import org.bellwether.raft.Entry;
+
+/// Keeps a cluster that runs from disk snapshots out of the archive of its original.
+///
+/// Both have the same ID and schedule, but other entries from the snapshot on. The copy would take
+/// the original's entries for its own, append a log that does not fit them, and delete old backups.
+final class ForkCheck {
+    private ForkCheck() {}
+
+    /// Notes a fork for all nodes, because their logs will not always show it.
+    ///
+    /// @throws IOException if the archive has entries that this cluster has not committed
+    static void run(ClusterArchive archive, UploaderNode node) throws IOException {
+        requireNoFork(node.current().note());
+        if (isForked(archive, node)) requireNoFork(node.change(note -> note.with(Field.FORKED, 1)));
+    }
+
+    static void requireNoFork(BackupNote note) throws IOException {
+        if (note.number(Field.FORKED) == 0) return;
+        throw new IOException("the location has writes that this cluster lacks, so this cluster or"
+                + " another was started from a disk snapshot; schedule backups to a new location");
+    }
+
+    private static boolean isForked(ClusterArchive archive, UploaderNode node) throws IOException {
+        // The node catches up after the listing, so it has all that its own cluster has uploaded.
+        var listing = archive.list();
+        if (listing.end().index() > node.current().index()) return true;
+        var part = listing.parts().reversed().stream()
+                .filter(each -> each.last() <= listing.end().index()).findFirst().orElse(null);
+        if (part == null) return false;
+        var own = node.entriesFrom(part.last());
+        return !own.isEmpty() && endsDifferently(archive, part, own.getFirst());
+    }
+
+    private static boolean endsDifferently(ClusterArchive archive, LogPart part, Entry own)
+            throws IOException {
+        boolean[] differs = {false};
+        try {
+            archive.read(part, entry -> differs[0] = !entry.equals(own)
+                    || entry.payloadCrc() != own.payloadCrc());
+            return differs[0];
+        } catch (DamagedObjectException | WrongKeyException provesNothing) {
+            return false;
+        }
+    }
+}
