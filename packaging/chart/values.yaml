@@ -29,6 +29,7 @@ persistence:
 existingSecret: ""
 
 # The keys are options of `bell user add`: prefix, read, write, channel (lists); admin, metrics, enabled.
+# To rotate a password, secondPasswordKey names a further key of the Secret, whose password works too.
 users:
   admin: {admin: true}
   # app: {prefix: ["app:"]}
@@ -42,8 +43,11 @@ backups: {}
 # Used only if all volumes are empty: from, at, cluster, key-file.
 restore: {}
 
-# After the loss of a majority: the surviving `pod`, and the ID of the lost `cluster`.
+# After the loss of a majority, or to start from a volume snapshot: the `pod` with the data, and the ID of its old `cluster`.
 recover: {}
+
+# Lets an upgrade restart the pods although one is down, and the cluster loses its quorum meanwhile. Set it for one upgrade only.
+forceRollout: false
 
 # Further options of `bell serve`.
 options:

@@ -26,5 +26,8 @@ data:
     {{- range $name, $user := $users }}
 
     [user {{ $name }}]
-    {{- include "bellwether.lines" (set $user "password-file" (print "/secrets/" $name "-password")) | trim | nindent 4 }}
+    {{- include "bellwether.lines" (set (omit $user "secondPasswordKey") "password-file" (print "/secrets/" $name "-password")) | trim | nindent 4 }}
+    {{- with $user.secondPasswordKey }}
+    password-file = "/secrets/{{ . }}"
+    {{- end }}
     {{- end }}

@@ -1,7 +1,7 @@
 {{- /*
-Runs before each change of the release, and does what a template cannot: it generates secrets, and removes members before their
-pods stop. Argo CD cannot tell an installation from an upgrade, so the script asks Kubernetes. Only scaling down needs a working
-cluster: any other upgrade may be the repair of a broken one.
+Runs before each change of the release, and does what a template cannot: it generates secrets, keeps a rollout from costing the
+quorum, and removes members before their pods stop. Argo CD cannot tell an installation from an upgrade, so the script asks
+Kubernetes. Only scaling down needs a working cluster: any other upgrade may be the repair of a broken one.
 */ -}}
 {{- define "bellwether.hookScript" -}}
 {{- $name := include "bellwether.name" . -}}
@@ -12,6 +12,19 @@ if ((current > 0)) && [ ! -e /secrets/ca.key ]; then
   exit 1
 fi
 bell kubernetes secret {{ $name }} {{ include "bellwether.users" . | fromYaml | keys | sortAlpha | join " " }}
+{{ end -}}
+{{ range $user := include "bellwether.users" . | fromYaml }}{{ with $user.secondPasswordKey -}}
+if [ ! -s /secrets/{{ . }} ]; then
+  echo "Add the key {{ . }} to the Secret before you name it in secondPasswordKey." >&2
+  exit 1
+fi
+{{ end }}{{ end -}}
+{{ if not .Values.forceRollout -}}
+if [ -e /secrets/ca.key ]; then
+  # An image of release 0.3.0 lacks this command, and exits with 2.
+  bell kubernetes check-rollout {{ $name }} {{ include "bellwether.podTemplate" . | sha256sum }} \
+    --node {{ include "bellwether.nodesHost" . }}:7401 --timeout 10s || (($? == 2))
+fi
 {{ end -}}
 if ((current > 0 && current != {{ .Values.replicas }})); then
   bell scale --keep {{ include "bellwether.pods" . }} --voters {{ include "bellwether.voters" . }} \
@@ -43,6 +56,7 @@ rules:
   - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $name }}], verbs: [get, patch]}
   # Kubernetes cannot limit this verb to a name.
   - {apiGroups: [""], resources: [secrets], verbs: [create]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list]}
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,3 +1,4 @@
+{{- define "bellwether.podTemplate" -}}
 {{- $name := include "bellwether.name" . -}}
 {{- $host := print "$(POD_NAME)." (include "bellwether.nodesHost" .) -}}
 {{- $tlsSecret := include "bellwether.tlsSecret" . -}}
@@ -26,21 +27,7 @@
 {{- range $option, $value := .Values.options }}
   {{- if has $option $reserved }}{{ fail (print "options." $option " is not allowed, because the chart decides it") }}{{ end }}
   {{- $_ := set $options $option $value }}
-{{- end -}}
-
-apiVersion: apps/v1
-kind: StatefulSet
-metadata:
-  {{- include "bellwether.metadata" (list . "") | nindent 2 }}
-spec:
-  serviceName: {{ $name }}-nodes
-  replicas: {{ .Values.replicas }}
-  # No pod is ready before a majority runs.
-  podManagementPolicy: Parallel
-  minReadySeconds: {{ .Values.minReadySeconds }}
-  selector:
-    matchLabels: {{- include "bellwether.selector" . | nindent 6 }}
-  template:
+{{- end }}
     metadata:
       {{- $labels := dict "app" $name "app.kubernetes.io/name" "bellwether" "app.kubernetes.io/instance" .Release.Name }}
       labels: {{- merge $labels .Values.podLabels | toYaml | nindent 8 }}
@@ -85,7 +72,18 @@ spec:
           command:
             - bash
             - -ec
-            - if [ "$HOSTNAME" = {{ .pod }} ]; then bell recover --force --dir /data --cluster {{ .cluster }}; fi
+            - |
+              [ "$HOSTNAME" = {{ .pod }} ] || exit 0
+              host={{ .pod }}.{{ include "bellwether.nodesHost" $ }}
+              # An image of release 0.3.0 lacks these options.
+              if bell recover --help | grep -q -e --wait; then
+                set -- --wait 2m --advertise-http "$host:7401" --advertise-peer "$host:7501"
+              fi
+              bell recover --force --dir /data --cluster {{ .cluster }} "$@"
+          env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
           resources: {{- toYaml $.Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /data}
@@ -158,6 +156,27 @@ spec:
           secret: {secretName: {{ quote $tlsSecret }}, defaultMode: 288}
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+{{- end -}}
+
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "bellwether.metadata" (list . "") | nindent 2 }}
+  {{- if not .Values.plainManifest }}
+  annotations:
+    # Tells the hook whether an upgrade restarts the pods.
+    bellwether/pod-template: {{ include "bellwether.podTemplate" . | sha256sum | quote }}
+  {{- end }}
+spec:
+  serviceName: {{ include "bellwether.name" . }}-nodes
+  replicas: {{ .Values.replicas }}
+  # No pod is ready before a majority runs.
+  podManagementPolicy: Parallel
+  minReadySeconds: {{ .Values.minReadySeconds }}
+  selector:
+    matchLabels: {{- include "bellwether.selector" . | nindent 6 }}
+  template:
+    {{- include "bellwether.podTemplate" . }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

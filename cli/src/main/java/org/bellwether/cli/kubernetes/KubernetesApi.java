@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeJson;
@@ -47,6 +48,16 @@ final class KubernetesApi {
     Map<?, ?> get(String name) {
         var response = send(requestFor(name));
         return response.statusCode() == 404 ? null : objectOf(response);
+    }
+
+    List<? extends Map<?, ?>> list() {
+        return NodeJson.objects(objectOf(send(HttpRequest.newBuilder(URI.create(collection)))),
+                "items");
+    }
+
+    /// Returns an empty map if the object lacks the field.
+    static Map<?, ?> field(Map<?, ?> object, String name) {
+        return object.get(name) instanceof Map<?, ?> found ? found : Map.of();
     }
 
     void create(Map<?, ?> object) {

@@ -1,6 +1,7 @@
 package org.bellwether.cli.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.bellwether.cli.kubernetes.KubernetesApi.field;
 
 import java.util.Base64;
 import java.util.List;
@@ -17,19 +18,16 @@ import picocli.CommandLine.Parameters;
 /// With these commands, the chart needs no second image for `kubectl`.
 @Command(name = "kubernetes", hidden = true, description = "Runs a step of the Helm chart's hook.",
         subcommands = {KubernetesCommand.GenerateSecret.class,
-                KubernetesCommand.PrintReplicas.class})
+                KubernetesCommand.PrintReplicas.class, RolloutCheckCommand.class})
 public final class KubernetesCommand {
-    private static Map<?, ?> field(Map<?, ?> object, String name) {
-        return object.get(name) instanceof Map<?, ?> found ? found : Map.of();
-    }
-
     @Command(name = "secret",
             description = "Creates a Secret with a CA, and adds missing passwords.")
     static final class GenerateSecret implements Runnable {
         private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
         private static final String MANAGER = "bellwether";
 
-        @Parameters(index = "0", paramLabel = "SECRET", description = "Name of the Secret.")
+        @Parameters(index = "0", paramLabel = "SECRET",
+                description = "Name of the Secret and of the StatefulSet.")
         private String name = "";
 
         @Parameters(index = "1..*", paramLabel = "USER",
@@ -43,6 +41,7 @@ public final class KubernetesCommand {
             users.forEach(user -> data.put(user + "-password", base64(Secrets.random())));
             var secret = secrets.get(name);
             if (secret == null) {
+                requireNoData();
                 var authority = Certificates.createAuthority(System.currentTimeMillis());
                 data.put("ca.key", base64(authority.secretPem()));
                 data.put("ca.pem", base64(authority.certificatePem()));
@@ -58,6 +57,26 @@ public final class KubernetesCommand {
                         Map.of("resourceVersion", NodeJson.text(metadata, "resourceVersion"))));
             }
             System.out.println("added " + String.join(", ", data.keySet()) + " to Secret " + name);
+        }
+
+        /// Nodes with data keep their CA, so no empty pod could join them with a new one.
+        private void requireNoData() {
+            for (var claim : new KubernetesApi("api/v1", "persistentvolumeclaims").list()) {
+                if (!mayHaveData(claim)) continue;
+                throw new Failure(Exit.NO, "the Secret " + name + " is missing, and a new CA would"
+                        + " not fit the data in " + field(claim, "metadata").get("name")
+                        + ". Restore the Secret, or set existingSecret");
+            }
+        }
+
+        /// The StatefulSet labels its claims. An operator's claim is empty unless it has a source.
+        private boolean mayHaveData(Map<?, ?> claim) {
+            var metadata = field(claim, "metadata");
+            var spec = field(claim, "spec");
+            return NodeJson.text(metadata, "name").matches("data-" + name + "-\\d+")
+                    && !metadata.containsKey("deletionTimestamp")
+                    && (name.equals(field(metadata, "labels").get("app"))
+                            || spec.containsKey("dataSource") || spec.containsKey("dataSourceRef"));
         }
 
         /// Another Secret may belong to a cluster whose users have passwords already.

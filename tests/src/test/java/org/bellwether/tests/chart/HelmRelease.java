@@ -16,6 +16,8 @@ import org.bellwether.cli.client.NodeJson;
 
 /// The release `bellwether`, in a namespace that enforces the restricted pod security standard.
 final class HelmRelease implements AutoCloseable {
+    static final String UPGRADE = "helm upgrade bellwether packaging/chart"
+            + " --reset-then-reuse-values ";
     static final String WAIT = " --wait --timeout 10m";
     static final String VALUES = " -f " + FILES + "values.yaml"
             + (Boolean.getBoolean("bellwether.chart.measure")
@@ -47,7 +49,7 @@ final class HelmRelease implements AutoCloseable {
     }
 
     void upgrade(String options) {
-        shell.run("helm upgrade bellwether packaging/chart --reset-then-reuse-values " + options);
+        shell.run(UPGRADE + options);
     }
 
     void awaitRollout() {
@@ -105,6 +107,28 @@ final class HelmRelease implements AutoCloseable {
     void loseVolumes(String... pods) {
         shell.run("kubectl delete pvc --wait=false data-" + String.join(" data-", pods));
         kill(pods);
+    }
+
+    /// Creates a pod's claim from a snapshot of the same pod's volume in another release.
+    void copyVolume(HelmRelease original, String pod) {
+        shell.run("""
+                kubectl create -f - <<END
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: data-%s, labels: {app: bellwether}}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
+                END""".formatted(pod));
+        original.shell.run("""
+                id=$(kubectl get pod %s -o jsonpath='{..containerStatuses[0].containerID}')
+                trap 'ctr -n k8s.io tasks resume "${id#*//}"' EXIT
+                ctr -n k8s.io tasks pause "${id#*//}"
+                cp -aT %s %s""".formatted(pod, original.volume(pod), volume(pod)));
+    }
+
+    private String volume(String pod) {
+        return "$K/volumes/" + shell.await(
+                "kubectl get pvc data-" + pod + " -o jsonpath='{.spec.volumeName}'",
+                name -> !name.isEmpty());
     }
 
     /// Saves the state and the logs of the pods in `target/chart`.

@@ -1,7 +1,7 @@
 package org.bellwether.tests.chart;
 
-import static org.bellwether.tests.chart.HelmRelease.WAIT;
 import static org.bellwether.tests.chart.BashRunner.assertContains;
+import static org.bellwether.tests.chart.HelmRelease.WAIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -136,9 +136,63 @@ class OperationsTest {
         assertEquals(container, release.containers("bellwether-0"), "scaling restarts no pod");
     }
 
-    /// The survivor is the leader, so it has every acknowledged write.
+    /// An image that does not exist keeps the pod down, until a rollout replaces the pod.
     @Test
     @Order(6)
+    void upgradeWhilePod0IsDown() {
+        var others = release.containers("bellwether-1 bellwether-2");
+        var change = "--set podAnnotations.change=c" + System.nanoTime();
+        traffic.survives("refused upgrade", () -> {
+            shell.run("kubectl set image pod/bellwether-0 bellwether=localhost/absent:1");
+            shell.await("kubectl get pod bellwether-0 -o jsonpath='{..state.waiting.reason}'",
+                    reason -> !reason.isEmpty());
+            assertContains("would lose its quorum", shell.refusal(HelmRelease.UPGRADE + change));
+            release.upgrade("--set settings.slowlog-max-len=99");
+        });
+        assertEquals(others, release.containers("bellwether-1 bellwether-2"));
+        traffic.survives("forced upgrade", () -> {
+            release.upgrade(change + ",forceRollout=true");
+            release.awaitRollout();
+        });
+        release.upgrade("--set forceRollout=false");
+        release.awaitVoters(3);
+    }
+
+    @Test
+    @Order(7)
+    void secondReleaseFromCopiedVolumes() throws IOException {
+        var original = release.clusterId();
+        release.bell("put owner production");
+        try (var staging = new HelmRelease(kubernetes, "staging")) {
+            staging.copyVolume(release, "bellwether-1");
+            staging.copyVolume(release, "bellwether-2");
+            assertContains("a new CA would not fit",
+                    staging.shell.refusal("helm install bellwether packaging/chart"));
+            staging.shell.run("""
+                    helm uninstall bellwether
+                    kubectl -n store get secret bellwether -o yaml | sed '/^  namespace:/d' |
+                      kubectl create -f -""");
+            traffic.survives("second release from copied volumes", () -> {
+                staging.install(HelmRelease.VALUES);
+                staging.shell.await("kubectl logs bellwether-2",
+                        log -> log.contains(original + ", and --join names no member"));
+                staging.shell.run("kubectl delete pvc data-bellwether-2 --wait=false");
+                staging.upgrade("--set recover.pod=bellwether-1,recover.cluster=" + original);
+                staging.shell.run("kubectl delete pod -l app=bellwether");
+                staging.awaitVoters(3);
+            });
+            assertNotEquals(original, staging.clusterId());
+            assertEquals("production", staging.bell("get owner"));
+            staging.bell("put owner staging");
+        }
+        assertEquals("production", release.bell("get owner"));
+        assertEquals(original, release.clusterId());
+        release.awaitVoters(3);
+    }
+
+    /// The survivor is the leader, so it has every acknowledged write.
+    @Test
+    @Order(8)
     void twoLostVolumesAndRecovery() {
         var lost = release.clusterId();
         release.bell("transfer bellwether-1");
@@ -162,7 +216,7 @@ class OperationsTest {
     }
 
     @Test
-    @Order(7)
+    @Order(9)
     void uninstallAndRestore() {
         var old = release.clusterId();
         awaitHealthyBackups();

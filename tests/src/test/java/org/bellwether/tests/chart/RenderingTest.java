@@ -98,6 +98,23 @@ class RenderingTest {
     }
 
     @Test
+    void aUserCanHaveASecondPassword() {
+        assertContains("""
+                    [user app]
+                    password-file = "/secrets/app-password"
+                    password-file = "/secrets/next"
+                """, HOST.run(TEMPLATE + "--set users.app.secondPasswordKey=next") + "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"replicas=5,false", "users.app.metrics=true,false", "image.tag=next,true"})
+    void theHookKnowsWhichChangesRestartPods(String change, boolean restarts) {
+        var checksum = HOST.run(TEMPLATE + "| grep bellwether/pod-template | cut -d '\"' -f 2");
+        assertEquals(restarts, !HOST.run(TEMPLATE + "--set " + change)
+                .contains("check-rollout shop-bellwether " + checksum));
+    }
+
+    @Test
     void networkPolicyWithoutClientsOpensNoClientPort() {
         var policy = TEMPLATE + "-s templates/network-policy.yaml --set networkPolicy.enabled=true";
         assertContains("6401", HOST.run(policy));
