@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
@@ -240,8 +241,8 @@ class ExpiryTest {
                 seen.addAll(page);
                 result(write(replica, new Command.Delete(Bytes.utf8("k24"))));
             } while (page.size() == 10);
-            assertEquals(25, seen.size(), "keys that are deleted during the scan may be returned");
-            assertEquals(seen.stream().sorted().toList(), seen);
+            assertEquals(IntStream.range(0, 24).mapToObj(i -> Bytes.utf8("k%02d".formatted(i)))
+                    .toList(), seen);
         }
     }
 }
