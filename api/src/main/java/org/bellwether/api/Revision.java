@@ -1,7 +1,7 @@
 package org.bellwether.api;
 
 /// A value of the store's write counter: one 64-bit number that counts all writes of all keys, starting at 1. A
-/// command that changes nothing takes no revision.
+/// command that changes nothing takes no revision. A restore or a recovery skips many revisions.
 public record Revision(long number) implements Comparable<Revision> {
     /// The revision of an empty store.
     public static final Revision NONE = new Revision(0);
