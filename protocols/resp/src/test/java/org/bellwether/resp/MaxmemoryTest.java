@@ -39,6 +39,13 @@ class MaxmemoryTest {
         client.say("CONFIG SET maxmemory " + bytes + " maxmemory-policy " + policy);
     }
 
+    private void countUses(String policy) {
+        limit(1 << 30, policy);
+        // Uses count from the next tick on, at which this key expires at the earliest.
+        client.say("SET tick v PX 1");
+        FakeNode.await("a tick", () -> client.info("expired_keys") == 1);
+    }
+
     private long stored() {
         return client.info("used_memory_dataset");
     }
@@ -115,10 +122,7 @@ class MaxmemoryTest {
     @ParameterizedTest
     @ValueSource(strings = {"allkeys-lru", "allkeys-lfu"})
     void describingAKeyIsNoUseOfIt(String policy) throws IOException {
-        limit(1 << 30, policy);
-        // Uses count from the next tick on, at which this key expires at the earliest.
-        client.say("SET tick v PX 1");
-        FakeNode.await("a tick", () -> client.info("expired_keys") == 1);
+        countUses(policy);
         for (var kind : List.of("read", "touched", "scripted", "described", "other"))
             client.repeat(10, "SET " + kind + ":# " + VALUE);
         client.repeat(10, "GET read:#");
@@ -138,6 +142,21 @@ class MaxmemoryTest {
         assertEquals(0, client.present(10, "described:#"));
         for (var kind : List.of("read", "touched", "scripted"))
             assertEquals(10, client.present(10, kind + ":#"), kind);
+    }
+
+    @Test
+    void popularityFadesAlsoIfManyWritesShareARevision() throws IOException {
+        countUses("allkeys-lfu");
+        client.repeat(10, "SET old:# " + VALUE);
+        client.repeat(10, "GET old:#");
+        for (int round = 0; round < 30; round++)
+            script(500, "'INCR', 'counter'");
+        client.repeat(10, "SET new:# " + VALUE);
+
+        limit(15_000, "allkeys-lfu");
+        FakeNode.await("evictions", () -> stored() < 15_000);
+
+        assertEquals(10, client.present(10, "new:#"));
     }
 
     @Test

@@ -13,19 +13,20 @@ import org.bellwether.storage.RowStorage;
 /// @param before  the state for which they were computed
 /// @param catalog after the entry
 public record FinishedEntry(CommitMetadata before, RowChanges rows, Catalog catalog,
-        ChangeNotifier notifier, RemovedKeys removed, int expiredKeys) {
+        ChangeNotifier notifier, RemovedKeys removed, int expiredKeys, int changingCommands) {
     /// Ends an entry; see [ChangedKeyspace#finish].
     public static FinishedEntry of(CommitMetadata before, ChangedKeyspace keyspace, int nextVersion,
             boolean isTick) {
         var rows = keyspace.finish(before.appliedIndex() + 1, nextVersion, isTick);
         return new FinishedEntry(before, rows, keyspace.catalog(), keyspace.notifier(),
-                keyspace.removed(), keyspace.expiredKeys());
+                keyspace.removed(), keyspace.expiredKeys(), keyspace.changingCommands());
     }
 
     /// See [RowStorage#prepare].
     FinishedEntry preparedFor(RowStorage storage) {
         var prepared = new RowChanges(storage.prepare(rows.changes()), rows.metadata(),
                 rows.deletesAll(), rows.growth());
-        return new FinishedEntry(before, prepared, catalog, notifier, removed, expiredKeys);
+        return new FinishedEntry(before, prepared, catalog, notifier, removed, expiredKeys,
+                changingCommands);
     }
 }

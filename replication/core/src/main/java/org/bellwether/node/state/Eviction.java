@@ -204,6 +204,7 @@ public final class Eviction {
     ///
     /// @param layer null if the entry has none
     public void appended(@Nullable FinishedEntry layer) {
+        if (layer != null) uses.appended(layer);
         if (layer != null && layer.rows().deletesAll()) endSearch();
         if (search != null) search.appended(layer);
     }

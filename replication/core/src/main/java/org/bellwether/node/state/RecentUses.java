@@ -5,7 +5,8 @@ import org.bellwether.api.Bytes;
 
 /// Remembers when keys were last used, and how often, in a table of bounded size. It knows keys only
 /// by their hashes, and forgets those that were used least. Time is the store's revision: keys make
-/// room only for writes, and each write takes one.
+/// room only for writes. Those of a transaction or a script share a revision, so a revision counts
+/// as the recent average number of writes.
 final class RecentUses {
     /// One cache line. With fewer, popular keys fill some sets, and then displace each other.
     private static final int WAYS = 8;
@@ -23,6 +24,9 @@ final class RecentUses {
     private final long slotsMax;
     private long[] slots = new long[SLOTS_MIN];
     private long halfLife = SLOTS_MIN;
+    /// Both cover about the time in which the highest count fades.
+    private double recentWrites = 1;
+    private double recentRevisions = 1;
 
     RecentUses(long bytesMax) {
         this.slotsMax = Math.min(1 << 26, bytesMax / Long.BYTES);
@@ -43,6 +47,15 @@ final class RecentUses {
         int length = slots.length;
         slots = Arrays.copyOf(slots, 2 * length);
         System.arraycopy(slots, 0, slots, length, length);
+    }
+
+    void addWrites(int writes, long revisions) {
+        recentWrites += writes;
+        // An import skips revisions.
+        recentRevisions += Math.min(writes, revisions);
+        if (recentWrites < (double) Byte.SIZE * halfLife) return;
+        recentWrites /= 2;
+        recentRevisions /= 2;
     }
 
     void add(int hash, long revision) {
@@ -83,7 +96,7 @@ final class RecentUses {
         return slot == 0
                 ? Long.MIN_VALUE
                 : Math.min(countIn(slot, revision), WORTH_USES_MAX) * (halfLife / 16)
-                        - age(slot, revision);
+                        - writesSince(slot, revision);
     }
 
     private int firstSlot(long mixed) {
@@ -92,7 +105,11 @@ final class RecentUses {
 
     private long countIn(long slot, long revision) {
         return (slot >>> TIME_BITS & COUNT_MAX) >> Math.min(Byte.SIZE,
-                age(slot, revision) / halfLife);
+                writesSince(slot, revision) / halfLife);
+    }
+
+    private long writesSince(long slot, long revision) {
+        return (long) (recentWrites / recentRevisions * (double) age(slot, revision));
     }
 
     private static long age(long slot, long revision) {

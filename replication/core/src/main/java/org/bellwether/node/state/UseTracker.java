@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyStatistics;
+import org.bellwether.machine.FinishedEntry;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
@@ -43,6 +44,12 @@ public final class UseTracker implements KeyStatistics.Observer {
             context.send(leader,
                     new PeerMessage.KeysRead(Arrays.copyOf(reads.array(), reads.position())));
         reads.clear();
+    }
+
+    void appended(FinishedEntry entry) {
+        if (recent == null) return;
+        recent.addWrites(entry.changingCommands(),
+                entry.rows().metadata().revision().number() - entry.before().revision().number());
     }
 
     @Override

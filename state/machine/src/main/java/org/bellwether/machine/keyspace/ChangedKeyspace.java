@@ -47,6 +47,7 @@ public final class ChangedKeyspace implements Keyspace {
     private Revision revision;
     private boolean sharesRevision;
     private int sharingCommands;
+    private int changingCommands;
     private int expiredKeys;
     private boolean hasSeenTime;
     private @Nullable KeyNote note;
@@ -341,11 +342,17 @@ public final class ChangedKeyspace implements Keyspace {
     public void advance() {
         revision = nextRevision();
         hasOpenRevision = false;
+        changingCommands++;
         history.endCommand();
         if (sharesRevision)
             sharingCommands++;
         else
             history.endRevision();
+    }
+
+    /// Returns how many commands of this entry have changed something.
+    public int changingCommands() {
+        return changingCommands;
     }
 
     /// Begins or ends a run of commands that share one revision.
