@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import org.bellwether.api.Address;
 import org.bellwether.api.Command;
@@ -70,6 +71,11 @@ public final class EtcdCluster implements AutoCloseable {
     /// Returns the memory that the clients of the first node use.
     long clientBytes() {
         return withPort(port -> port.clientPort().memory().bytes());
+    }
+
+    /// Returns the loop of all nodes.
+    public ScheduledExecutorService loop() {
+        return loops.next();
     }
 
     /// Runs a task with the port of the first node, on its loop.

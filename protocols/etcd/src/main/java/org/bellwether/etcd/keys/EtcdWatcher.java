@@ -126,7 +126,7 @@ final class EtcdWatcher {
             if (after.compareTo(HistoryPosition.after(oldest)) >= 0) return;
             session.node.onHistoryLost(range, oldest);
             session.cancelAsCompacted(this, EtcdTerms.numberOf(oldest.next()));
-        } else if (!outcome.isSafeToRetry()) {
+        } else {
             onChanges((Result.Changes) EtcdTerms.applied(outcome).result());
         }
     }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.bellwether.api.ChangesRead;
@@ -22,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// permissions, and never waits for memory.
 final class EventCollector {
     private static final int FRAGMENT_BYTES = 1024 * 1024;
+    /// The first try does not wait, because an empty last page would wait for new changes.
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(1);
 
     private final KeyValueStore store;
+    private final ScheduledExecutorService loop;
     private final Wanted wanted;
     private final LongPredicate tryHold;
     private final Consumer<Collected> done;
@@ -50,9 +55,10 @@ final class EventCollector {
     }
 
     /// @param tryHold sets the memory of this collector, and returns false if that is too much
-    EventCollector(KeyValueStore store, Wanted wanted, LongPredicate tryHold,
-            Consumer<Collected> done) {
+    EventCollector(KeyValueStore store, ScheduledExecutorService loop, Wanted wanted,
+            LongPredicate tryHold, Consumer<Collected> done) {
         this.store = store;
+        this.loop = loop;
         this.wanted = wanted;
         this.tryHold = tryHold;
         this.done = done;
@@ -64,12 +70,19 @@ final class EventCollector {
     }
 
     void start() {
-        read(wanted.after);
+        read(wanted.after, Duration.ZERO);
     }
 
-    private void read(HistoryPosition after) {
-        store.read(new ChangesRead(wanted.range, after), Consistency.LOCAL, Duration.ZERO,
-                this::onOutcome);
+    /// A busy node refuses a page now and then, so starting over might never reach the last one.
+    private void read(HistoryPosition after, Duration timeout) {
+        store.read(new ChangesRead(wanted.range, after), Consistency.LOCAL, timeout, outcome -> {
+            if (outcome.isSafeToRetry()) {
+                var _ = loop.schedule(() -> read(after, RETRY_TIMEOUT),
+                        EtcdWatcher.RETRY.toNanos(), TimeUnit.NANOSECONDS);
+            } else {
+                onOutcome(outcome);
+            }
+        });
     }
 
     private void onOutcome(Outcome outcome) {
@@ -79,7 +92,7 @@ final class EventCollector {
         }
         var collected = add(page);
         if (collected == null)
-            read(page.through());
+            read(page.through(), Duration.ZERO);
         else
             done.accept(collected);
     }

@@ -117,7 +117,7 @@ public final class SharedEvents {
         // Its size is unknown. Each try has twice the room of the last, so there are few.
         if (!finished.isEmpty() && !memory.hasAmpleRoom(2 * batch.refusedBytes)) return;
         isCollecting = true;
-        new EventCollector(store, batch.wanted, batch::tryHold,
+        new EventCollector(store, loop, batch.wanted, batch::tryHold,
                 collected -> onCollected(batch, collected)).start();
     }
 
