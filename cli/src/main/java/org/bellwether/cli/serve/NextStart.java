@@ -35,7 +35,9 @@ final class NextStart {
         try {
             options().checkRestartOf(running);
         } catch (Failure refused) {
-            throw new IOException(refused.getMessage(), refused);
+            // The cluster stores the reason, and a wrong line may have a password.
+            var reason = String.valueOf(refused.getMessage()).replaceFirst(", got .*", "");
+            throw new IOException(reason, refused);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.cli.serve;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.tls.Certificates;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class NextStartTest {
     private static final Authority AUTHORITY = Certificates
@@ -49,6 +52,17 @@ class NextStartTest {
     @Test
     void optionsMustFitTogether() {
         assertFails("--bootstrap", "needs --join");
+    }
+
+    @Test
+    void wrongLineIsNotQuoted_becauseItMayHaveAPassword() throws IOException {
+        var file = Files.writeString(dir.resolve("node.conf"), "requirepass a-secret");
+        var sources = new OptionSources(new CommandLine(new ServeCommand()).getCommandSpec(),
+                Map.of());
+        var next = new NextStart(new ServeCommand(),
+                () -> sources.complete(List.of("serve", "--config=" + file)));
+        assertEquals(file + ", line 1: expected NAME = VALUE",
+                assertThrows(IOException.class, next::checkRestart).getMessage());
     }
 
     @Test
