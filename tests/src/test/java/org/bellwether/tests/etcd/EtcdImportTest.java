@@ -35,6 +35,7 @@ class EtcdImportTest {
             String[] command = {"import", "etcd://" + etcd.address, "--node=" + node.http};
             for (int i = 0; i < 100; i++)
                 etcd.gateway.put("\u00ff" + i, "x".repeat(i == 0 ? 1_500_000 : 10_000));
+            assertCollectionIsKept(etcd, node, command);
             node.gateway.put("own", "key");
             assertTrue(Typed.run(Exit.NO, command).contains("the cluster has keys"));
             assertUnfitKeyChangesNothing(etcd, node);
@@ -93,6 +94,19 @@ class EtcdImportTest {
                 assertStops(url, node);
             }
             assertEquals(copy, node.gateway.range(Gateway.ALL).getKvsList());
+        }
+    }
+
+    private static void assertCollectionIsKept(RealEtcd etcd, EtcdNodeInProcess node,
+            String[] command) throws Exception {
+        etcd.gateway.put("jobs", "text");
+        try (var redis = node.redis()) {
+            redis.rpush("jobs", "one");
+            try (var importer = BellProcess.start(command)) {
+                Await.until(importer::text, () -> importer.text().contains("the cluster "));
+                assertEquals("list", redis.type("jobs"));
+                assertEquals(Exit.NO, importer.awaitExit(), importer::text);
+            }
         }
     }
 

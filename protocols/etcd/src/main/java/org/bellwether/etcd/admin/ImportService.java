@@ -1,8 +1,12 @@
 package org.bellwether.etcd.admin;
 
 import org.bellwether.api.Adopt;
+import org.bellwether.api.Consistency;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
@@ -35,11 +39,18 @@ public record ImportService(EtcdNode node) {
 
     private void state(Rpc rpc) {
         EtcdNode.requireAdmin(rpc);
-        node.whenCaughtUp(rpc, _ -> answer(rpc, node.store().settings().note(Settings.IMPORT)));
+        node.store().read(new Read.Size(), Consistency.LINEARIZABLE, EtcdNode.TIMEOUT,
+                rpc.<Outcome>guarded(size -> answerState(rpc, EtcdTerms.applied(size).result())));
     }
 
-    private void answer(Rpc rpc, String note) {
-        rpc.answer(ImportResponse.newBuilder().setHeader(node.header()).setNote(note).build());
+    private void answerState(Rpc rpc, Result size) {
+        var response = responseWith(node.store().settings().note(Settings.IMPORT));
+        if (size instanceof Result.Amount(var keys)) response.setKeys(keys);
+        rpc.answer(response.build());
+    }
+
+    private ImportResponse.Builder responseWith(String note) {
+        return ImportResponse.newBuilder().setHeader(node.header()).setNote(note);
     }
 
     /// The owner of a lease in etcd is unknown, so each user may renew an imported one.
@@ -51,7 +62,7 @@ public record ImportService(EtcdNode node) {
                         .map(grant -> LeaseService.grantOf(grant, LeaseEdit.ANY_USER)).toList(),
                 request.getEventsList().stream().map(ImportService::stateOf).toList(),
                 request.getEndedLeasesList());
-        node.write(rpc, adopt, _ -> answer(rpc, request.getNote()));
+        node.write(rpc, adopt, _ -> rpc.answer(responseWith(request.getNote()).build()));
     }
 
     private static Revision revisionOf(long number) {

@@ -49,8 +49,17 @@ final class AdoptionWriter {
     }
 
     static String noteOf(GatewayClient cluster) {
+        return askState(cluster).getNote();
+    }
+
+    /// Whether database 0 has keys. A node of release 0.3.0 sends no count, and shows only strings.
+    static boolean hasKeys(GatewayClient cluster) {
+        return askState(cluster).getKeys() > 0 || new KeyCursor(cluster, 0).peek() != null;
+    }
+
+    private static ImportResponse askState(GatewayClient cluster) {
         return cluster.call(ImportService.STATE, NoFields.getDefaultInstance(),
-                ImportResponse.getDefaultInstance()).getNote();
+                ImportResponse.getDefaultInstance());
     }
 
     /// Returns the source's revision that a note shows the cluster to have; 0 before the first copy is complete.

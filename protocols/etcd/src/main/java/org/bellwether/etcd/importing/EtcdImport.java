@@ -109,8 +109,10 @@ public final class EtcdImport {
     public void follow(boolean replaces) {
         explained(() -> {
             takeOver(replaces, note -> {
-                if (note.isEmpty() && new KeyCursor(cluster, 0).peek() != null)
-                    throw ImportException.refused("the cluster has keys; --flush deletes them");
+                if (note.isEmpty() && AdoptionWriter.hasKeys(cluster)) {
+                    throw ImportException.refused("the cluster has keys; --flush deletes them,"
+                            + " except for collections whose names the source does not use");
+                }
             });
             persist(null, () -> {
                 if (writer.position() == 0) reporter.say("copied " + reconcile() + " keys");
