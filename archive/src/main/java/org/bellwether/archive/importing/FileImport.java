@@ -31,24 +31,25 @@ public final class FileImport {
     public static void load(Path path, ImportOptions options, ImportReporter reporter)
             throws IOException {
         try (var data = SavedData.open(path, options.spool())) {
-            load(data, false, options, reporter);
+            load(data, false, false, options, reporter);
         }
     }
 
-    /// @param acceptsPart whether to load a corrupt file up to the corruption
+    /// @param acceptsPart  whether to load a corrupt file up to the corruption
+    /// @param flushesFirst whether an AOF replaces the old keys without a [StagedCopy]
     /// @throws ImportException if it fails
-    public static void load(SavedData data, boolean acceptsPart, ImportOptions options,
-            ImportReporter reporter) {
+    public static void load(SavedData data, boolean acceptsPart, boolean flushesFirst,
+            ImportOptions options, ImportReporter reporter) {
         try (var claim = new ImportClaim(options)) {
             try (var run = new ImportRun(options, reporter, RefusalAdvice.FOR_FILE)) {
-                new FileImport(data, run, claim).load(acceptsPart);
+                new FileImport(data, run, claim).load(acceptsPart, flushesFirst);
             } catch (ImportException failed) {
                 throw claim.giveUp(failed);
             }
         }
     }
 
-    private void load(boolean acceptsPart) {
+    private void load(boolean acceptsPart, boolean flushesFirst) {
         if (claim.read() == null && !run.options.flushes()) claim.requireNoKeys();
         run.warnOfEviction();
         if (!Files.isWritable(run.options.spool()))
@@ -59,7 +60,7 @@ public final class FileImport {
         var contents = new SourceHistory(SourceHistory.NO_ID,
                 HexFormat.of().toHexDigits(checked.checksum()), 0);
         var loading = ImportState.loadingFile(data.name, run.options.excluded(), contents);
-        if (run.options.flushes() && checked.commands() > 0) {
+        if (run.options.flushes() && !flushesFirst && checked.commands() > 0) {
             claim.takeToStage(ImportState.stagingFile(data.name, contents), run.writer);
             replaceKeys(checked, loading);
         } else {

@@ -11,10 +11,11 @@ import org.bellwether.api.Limits;
 import org.bellwether.archive.resp.KeyCounter;
 import org.bellwether.archive.resp.ServerError;
 import org.bellwether.archive.resp.SnapshotRequest;
-import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFileReader.RdbKey;
+import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.rdb.RdbFormatException;
 import org.bellwether.redis.rdb.RdbReader;
+import org.bellwether.redis.toolkit.Words;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a whole source, and names each key that would not fit. It needs no cluster.
@@ -112,8 +113,18 @@ public final class ImportCheck {
             var tooLong = Limits.checkString(command.stringBytes());
             for (var words : translate(command, isOfRedis7)) {
                 var write = new ReplicatedCommand(words);
+                requireLookups(write);
                 check(database, write, tooLong == null ? write.whyUnfit() : tooLong.toString());
             }
+        }
+
+        /// Only the import of a server ends with a comparison, which corrects such a result.
+        private void requireLookups(ReplicatedCommand write) {
+            if (write.lookupPrefixes().stream().noneMatch(rules::mayExclude)) return;
+            throw ImportException.refused("the SORT that stores "
+                    + Words.shown(write.keys().getLast().array())
+                    + " may read keys that --exclude leaves out; exclude its result too. "
+                    + RefusalAdvice.WITHOUT_HISTORY);
         }
 
         private List<List<byte[]>> translate(ReplicatedCommand command, boolean isOfRedis7) {

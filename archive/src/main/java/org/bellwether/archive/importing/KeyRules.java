@@ -48,6 +48,12 @@ final class KeyRules {
         return false;
     }
 
+    /// Whether a key with this prefix may be excluded, as far as the patterns' prefixes tell.
+    boolean mayExclude(Bytes prefix) {
+        return excluded.stream().map(Glob::prefix)
+                .anyMatch(own -> own.startsWith(prefix) || prefix.startsWith(own));
+    }
+
     /// Reports what the visitors have left out so far.
     void reportOmissions(ImportReporter reporter) {
         if (excludedKeys.sum() > 0)

@@ -6,9 +6,10 @@ enum RefusalAdvice {
 
     /// A file has the same command at each attempt, but a snapshot has only its result.
     static final String WITHOUT_HISTORY = "To import an AOF's data without its past commands, run"
-            + " BGREWRITEAOF on its Redis, or import an RDB file or the running server";
+            + " BGREWRITEAOF on a Redis that has loaded it, or import that server or its RDB file";
     static final String WITHOUT_SECOND_COPY = "An AOF is loaded next to the old keys; an RDB file"
-            + " or a running server needs no room for both";
+            + " or a running server needs no room for both. Or add --flush-first, which deletes"
+            + " the old keys even if a command of the AOF then fails";
 
     /// Returns the refusal, followed by the advice.
     ///

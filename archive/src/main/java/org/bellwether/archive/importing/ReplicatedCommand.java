@@ -1,7 +1,10 @@
 package org.bellwether.archive.importing;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.net.ProtocolException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -125,6 +128,18 @@ final class ReplicatedCommand {
                 : List.of(arguments.bytes(1));
     }
 
+    /// Returns the prefixes of the keys that a `SORT` reads through `BY` and `GET`.
+    List<Bytes> lookupPrefixes() {
+        if (!name.equals("sort")) return List.of();
+        var prefixes = new ArrayList<Bytes>();
+        for (int at = 3; at < words.size(); at++) {
+            if (!arguments.is(at - 1, "by") && !arguments.is(at - 1, "get")) continue;
+            int star = new String(words.get(at), ISO_8859_1).indexOf('*');
+            if (star >= 0) prefixes.add(Bytes.wrap(Arrays.copyOf(words.get(at), star)));
+        }
+        return prefixes;
+    }
+
     void addKeysTo(ChangedKeys changed, int database) {
         if (OF_DATABASES.contains(name)) changed.addAll();
         var keys = keys();
@@ -174,6 +189,7 @@ final class ReplicatedCommand {
 
     private List<List<byte[]>> withoutExcluded(List<Bytes> keys, KeyRules rules) {
         if (keys.stream().allMatch(rules::excludes)) return List.of();
+        if (name.equals("sort") && rules.excludes(keys.getLast())) return List.of();
         if (!OF_SEVERAL_KEYS.contains(name)) {
             throw ImportException.refused("the source has run " + Words.shown(words.getFirst())
                     + " on " + Words.shown(keys.getFirst().array())

@@ -49,6 +49,10 @@ public final class ImportCommand implements Runnable {
             description = "Replace all keys in the cluster. They are deleted once the source's keys have been received and verified.")
     private boolean flushes;
 
+    @Option(names = "--flush-first",
+            description = "Like --flush, for an AOF that does not fit next to the old keys. They are deleted before its commands run, even if one of those then fails.")
+    private boolean flushesFirst;
+
     @Option(names = "--partial",
             description = "Load a truncated or corrupt file as far as it can be read, or only one part of an AOF.")
     private boolean acceptsPart;
@@ -71,6 +75,7 @@ public final class ImportCommand implements Runnable {
                     "name a source: an RDB file, an AOF, or redis://HOST:PORT");
         if (acceptsPart && RedisUrl.isOne(from))
             throw new Failure(Exit.USAGE, "--partial is for files");
+        flushes |= flushesFirst;
         if (EtcdUrl.isOne(from)) {
             importEtcd(EtcdUrl.parse(from));
             return;
@@ -86,7 +91,7 @@ public final class ImportCommand implements Runnable {
                 if (checks)
                     new ImportCheck(patterns, output).of(data, acceptsPart);
                 else
-                    FileImport.load(data, acceptsPart, options(patterns), output);
+                    FileImport.load(data, acceptsPart, flushesFirst, options(patterns), output);
             }
         });
     }

@@ -301,10 +301,37 @@ class FileImportTest {
     }
 
     @Test
-    void withoutAnEmptyDatabase_onlyASnapshotReplacesTheKeys() throws IOException {
+    void withoutAnEmptyDatabase_aSnapshotStillReplacesTheKeys() throws IOException {
         load(Exit.OK, file(inDatabases(16, "SET old key")));
         assertChangesNothing(file(commands("SET a 1")), "RDB file");
         load(Exit.OK, file(rdb("REDIS0010")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16})
+    void anAofThatDoesNotFitNextToTheOldKeysLoadsAsTheErrorSays(int databases) throws IOException {
+        load(Exit.OK, file(inDatabases(databases, "SET old key")));
+        var value = "x".repeat(1_500_000);
+        node.mset("old", value, "older", value);
+        node.configSet("maxmemory", "2mb");
+        var saved = file(commands("SET a " + value, "SET b 1"));
+        assertChangesNothing(saved, "--flush-first");
+        cluster.run(Exit.OK, "import", saved, "--flush-first");
+        assertEquals(Set.of("0 a", "0 b"), Contents.of(node, node).keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BY rank:*", "GET rank:*", "LIMIT 0 2 GET # by r*->field"})
+    void aSortThatMayReadExcludedKeysIsRefused_unlessItsResultIsExcludedToo(String options)
+            throws IOException {
+        var saved = file(commands("RPUSH ids 1 2", "MSET rank:1 9 rank:2 8",
+                "SORT ids " + options + " STORE sorted"));
+        for (var excluded : List.of("--exclude=rank:*", "--exclude=rank:1", "--exclude=*:1"))
+            assertTrue(load(Exit.NO, saved, excluded).contains("SORT"));
+        assertEquals(Set.of("old"), node.keys("*"));
+        load(Exit.OK, saved, "--exclude=other:*");
+        load(Exit.OK, saved, "--exclude=rank:*", "--exclude=sorted");
+        assertEquals(Set.of("ids"), node.keys("*"));
     }
 
     @Test
@@ -337,7 +364,7 @@ class FileImportTest {
     }
 
     @Test
-    void withoutRoomForTwoCopies_onlyASnapshotReplacesTheKeys() throws IOException {
+    void withoutRoomForTwoCopies_aSnapshotStillReplacesTheKeys() throws IOException {
         var value = "x".repeat(1_500_000);
         node.mset("old", value, "older", value);
         node.configSet("maxmemory", "2mb");
