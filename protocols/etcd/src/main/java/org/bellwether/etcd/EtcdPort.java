@@ -33,18 +33,21 @@ public final class EtcdPort {
     }
 
     private static RpcServer serverOf(FrontEnd.Host host, List<X509Certificate> clientAuthorities) {
-        var node = new EtcdNode(host.store(), host.security());
         var routes = new RpcRoutes();
         var server = new RpcServer(host, routes, clientAuthorities);
-        new KvService(node).addTo(routes);
-        WatchSession.addTo(routes, node,
+        addServices(routes, new EtcdNode(host.store(), host.security()),
                 new SharedEvents(host.store(), host.loop(), server.clientPort().memory()));
+        return server;
+    }
+
+    private static void addServices(RpcRoutes routes, EtcdNode node, SharedEvents events) {
+        new KvService(node).addTo(routes);
+        WatchSession.addTo(routes, node, events);
         new LeaseService(node).addTo(routes);
         new LockService(node).addTo(routes);
         new ClusterService(node).addTo(routes);
         new MaintenanceService(node).addTo(routes);
         new AuthService(node).addTo(routes);
         new ImportService(node).addTo(routes);
-        return server;
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.bellwether.etcd.EtcdPort;
+import org.bellwether.etcd.keys.SharedEvents;
 import org.bellwether.etcd.proto.PutRequest;
 import org.bellwether.etcd.rpc.RpcMethod;
 import org.bellwether.etcd.rpc.RpcRoutes;
@@ -37,10 +38,13 @@ final class EtcdSurface {
 
     /// The port has no request that lists its methods, so this reads its private tables.
     private static Object routes() throws ReflectiveOperationException {
-        var routesOf = EtcdPort.class.getDeclaredMethod("routesOf", EtcdNode.class);
-        routesOf.setAccessible(true);
-        return routesOf.invoke(null, new EtcdNode(new SampleStore(),
-                ClusterSecurity.alwaysOpen(ImmediateEventExecutor.INSTANCE)));
+        var addServices = EtcdPort.class.getDeclaredMethod("addServices", RpcRoutes.class,
+                EtcdNode.class, SharedEvents.class);
+        addServices.setAccessible(true);
+        var routes = new RpcRoutes();
+        addServices.invoke(null, routes, new EtcdNode(new SampleStore(),
+                ClusterSecurity.alwaysOpen(ImmediateEventExecutor.INSTANCE)), null);
+        return routes;
     }
 
     private static Map<?, ?> table(Object routes, String name) throws ReflectiveOperationException {
