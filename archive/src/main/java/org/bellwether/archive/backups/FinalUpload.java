@@ -80,8 +80,10 @@ public final class FinalUpload {
         try (var store = note.schedule().to().open()) {
             var archive = new ClusterArchive(store, ClusterId.parse(note.text(Field.CLUSTER)),
                     note.readKey());
-            long uploaded = archive.list(afterIndex() + 1).endOfLogAfter(afterIndex());
+            var listing = archive.list(afterIndex() + 1);
+            long uploaded = listing.endOfLogAfter(afterIndex());
             if (uploaded < end.index()) {
+                ForkCheck.requireSameLog(archive, listing, end.index(), entries);
                 var part = new LogPart(uploaded + 1, end.index(), end.millis(), 0);
                 archive.add(part, sink -> entries.copy(part, sink));
             }

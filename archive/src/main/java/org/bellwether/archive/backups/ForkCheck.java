@@ -2,6 +2,7 @@ package org.bellwether.archive.backups;
 
 import java.io.IOException;
 import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.DamagedObjectException;
 import org.bellwether.archive.backups.format.LogPart;
@@ -13,6 +14,10 @@ import org.bellwether.raft.Entry;
 /// Both have the same ID and schedule, but other entries from the snapshot on. The copy would take
 /// the original's entries for its own, append a log that does not fit them, and delete old backups.
 final class ForkCheck {
+    private static final String REFUSAL = "the location has writes that this cluster lacks, so this"
+            + " cluster or another was started from a disk snapshot; schedule backups to a new"
+            + " location";
+
     private ForkCheck() {}
 
     /// Notes a fork for all nodes, because their logs will not always show it.
@@ -24,19 +29,28 @@ final class ForkCheck {
     }
 
     static void requireNoFork(BackupNote note) throws IOException {
-        if (note.number(Field.FORKED) == 0) return;
-        throw new IOException("the location has writes that this cluster lacks, so this cluster or"
-                + " another was started from a disk snapshot; schedule backups to a new location");
+        if (note.number(Field.FORKED) != 0) throw new IOException(REFUSAL);
+    }
+
+    /// Checks the log up to an entry that this node has applied, which needs no quorum.
+    static void requireSameLog(ClusterArchive archive, ArchiveListing listing, long index,
+            EntrySource entries) throws IOException {
+        if (differsUpTo(archive, listing, index, entries)) throw new IOException(REFUSAL);
     }
 
     private static boolean isForked(ClusterArchive archive, UploaderNode node) throws IOException {
         // The node catches up after the listing, so it has all that its own cluster has uploaded.
         var listing = archive.list();
-        if (listing.end().index() > node.current().index()) return true;
+        long end = listing.end().index();
+        return end > node.current().index() || differsUpTo(archive, listing, end, node);
+    }
+
+    private static boolean differsUpTo(ClusterArchive archive, ArchiveListing listing, long index,
+            EntrySource entries) throws IOException {
         var part = listing.parts().reversed().stream()
-                .filter(each -> each.last() <= listing.end().index()).findFirst().orElse(null);
+                .filter(each -> each.last() <= index).findFirst().orElse(null);
         if (part == null) return false;
-        var own = node.entriesFrom(part.last());
+        var own = entries.entriesFrom(part.last());
         return !own.isEmpty() && endsDifferently(archive, part, own.getFirst());
     }
 

@@ -4,22 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.disk.Folders;
 import org.bellwether.tests.harness.Await;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A disk snapshot starts at the address of its original, so only the backups show that it is a copy.
 @Tag("integration")
 class ForkedBackupsTest extends SingleNodeFixture {
-    @ParameterizedTest
-    @ValueSource(ints = {0, 100})
-    void aCopyLeavesTheBackupsOfItsOriginalAlone(int writesBeforeItSeesThem) throws Exception {
+    private Path backups;
+    private Path away;
+    private List<Path> before;
+
+    @BeforeEach
+    void returnToASnapshotAndHideTheBackups() throws Exception {
         var node = dir.resolve("n1");
         var snapshot = dir.resolve("snapshot");
-        Path backups;
         try (var _ = start(1 << 30)) {
             backups = schedule("--keep 1d");
         }
@@ -30,11 +35,15 @@ class ForkedBackupsTest extends SingleNodeFixture {
         try (var _ = start(1 << 30)) {
             writeMany("original", 30);
         }
-        var before = objects(".*");
+        before = objects(".*");
         Folders.delete(node);
         Files.move(snapshot, node);
+        away = Files.move(backups, dir.resolve("away"));
+    }
 
-        var away = Files.move(backups, dir.resolve("away"));
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void aCopyLeavesTheBackupsOfItsOriginalAlone(int writesBeforeItSeesThem) throws Exception {
         try (var _ = start(1 << 30)) {
             writeMany("copy", writesBeforeItSeesThem);
             Files.move(away, backups);
@@ -43,6 +52,15 @@ class ForkedBackupsTest extends SingleNodeFixture {
         }
         try (var _ = start(1 << 30)) {
             bell(Exit.OK, "backups schedule " + Files.createDirectory(dir.resolve("other")));
+        }
+        assertEquals(before, objects(".*"));
+    }
+
+    @Test
+    void aCopyThatStopsBeforeItsFirstCheckUploadsNothing() throws Exception {
+        try (var _ = start(1 << 30)) {
+            writeMany("copy", 100);
+            Files.move(away, backups);
         }
         assertEquals(before, objects(".*"));
     }
