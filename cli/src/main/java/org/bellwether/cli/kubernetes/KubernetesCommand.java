@@ -65,7 +65,8 @@ public final class KubernetesCommand {
                 if (!mayHaveData(claim)) continue;
                 throw new Failure(Exit.NO, "the Secret " + name + " is missing, and a new CA would"
                         + " not fit the data in " + field(claim, "metadata").get("name")
-                        + ". Restore the Secret, or set existingSecret");
+                        + ". Restore the Secret, or set existingSecret. To start empty, delete the"
+                        + " claims");
             }
         }
 
