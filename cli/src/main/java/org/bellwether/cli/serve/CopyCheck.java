@@ -28,7 +28,8 @@ record CopyCheck(Path dir, List<Address> contacts,
             return describe(cluster.id(), change, "an earlier start found it already running there",
                     "delete " + change.copyNote());
         }
-        if (!isOtherInstallation(change)) return null;
+        // An only member dials no other node, and its `--join` can name only itself.
+        if (change.members().size() == 1 || !isOtherInstallation(change)) return null;
         return describe(cluster.id(), change, "--join names no member of that cluster",
                 "add " + change.from().http() + " to --join");
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isAlone  whether the node has created this cluster by `--new`, and is its only member
 /// @param isSecure whether the cluster has a certificate authority
-/// @param change   null if the node keeps its address, or has never run in this cluster
+/// @param change   null if the node keeps its address
 public record FolderCluster(ClusterId id, boolean isAlone, boolean isSecure,
         @Nullable AddressChange change) {
     /// Decides whether a node may start, before it opens any port.

@@ -56,7 +56,6 @@ public final class NodeFolder implements AutoCloseable {
     private final SecurityRecord latestSecurity;
     private final Member listed;
     private final List<Address> formerAddresses;
-    private final long lastTerm;
     /// The log for [#readClosedLog]. Used on the disk thread.
     private @Nullable SegmentedLog reopened;
 
@@ -70,7 +69,6 @@ public final class NodeFolder implements AutoCloseable {
         var history = MemberHistory.read(log, recovered, identity.node(), FORMER_ADDRESSES_MAX + 2);
         var listed = joinRecord(dir, identity, recovered, history);
         this.listed = listed.self();
-        this.lastTerm = recovered.last().term();
         this.latestSecurity = Membership.decode(recovered.memberships().getLast().payload())
                 .security();
         this.http = config.http() == null ? listed.self().http() : config.http();
@@ -278,9 +276,7 @@ public final class NodeFolder implements AutoCloseable {
         // Tables have an origin after a restore, a recovery or a snapshot.
         boolean hasInherited = !tables.storage().origin().isEmpty();
         boolean isOnlyMember = joinRecord.contacts().size() == 1;
-        // The log of a restored or recovered node ends in term 1 until its first election.
-        boolean isFirstStart = isOnlyMember && hasInherited && lastTerm == 1;
-        var change = hasNewAddress() && !isFirstStart
+        var change = hasNewAddress()
                 ? new AddressChange(listed, self(), joinRecord.contacts(),
                         DataFolder.findCopyNote(dir, identity))
                 : null;

@@ -89,7 +89,7 @@ class CopyCheckTest {
     }
 
     @Test
-    void aRecoveredCopyStarts_butACopyOfThatDoesNot() throws Exception {
+    void aRecoveredCopyStarts_andMayMoveAsTheOnlyMember() throws Exception {
         nodes.start(original);
         assertRefused("already running", copy, false);
         ClusterRecovery.recover(copy.dir(), StorageKind.MEMORY);
@@ -97,7 +97,7 @@ class CopyCheckTest {
             recovered.client(Runnable::run).with(Consistency.LINEARIZABLE, Duration.ofMinutes(1))
                     .put(Bytes.utf8("k"), Bytes.utf8("v")).join();
         }
-        var second = nodes.copy(copy, 4);
-        assertRefused("--join names no member", second, true, second.http());
+        var moved = nodes.copy(copy, 4);
+        start(moved, true, moved.http());
     }
 }
