@@ -3,6 +3,8 @@ package org.bellwether.server.declared;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +34,13 @@ final class DeclaredSettings {
         return changes;
     }
 
-    /// Returns why a setting of the file is not applied, or null.
+    /// Returns why settings of the file are not applied, or null.
     static @Nullable String problem(Declaration file) {
-        for (var setting : Setting.values()) {
-            var problem = problem(setting, file.settings());
-            if (problem != null) return setting.word() + ": " + problem;
-        }
-        return null;
+        var problems = Stream.of(Setting.values())
+                .filter(setting -> isAmbiguous(setting, file.settings()))
+                .map(setting -> setting.word() + ": " + problem(setting, file.settings()))
+                .collect(Collectors.joining(". "));
+        return problems.isEmpty() ? null : problems + ". The valid entries are applied";
     }
 
     private static @Nullable String problem(Setting setting, Map<Setting, String> values) {

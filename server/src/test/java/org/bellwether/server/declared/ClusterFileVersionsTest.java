@@ -224,4 +224,12 @@ class ClusterFileVersionsTest {
         first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "celery, rq:")));
         assertEquals("celery rq:", inEffect(Setting.REDELIVER_PREFIXES));
     }
+
+    @Test
+    void warningNamesEachAmbiguousSetting() {
+        var problem = String.valueOf(DeclaredSettings.problem(fileWith(Map.of(
+                Setting.MAXMEMORY_PREFIXES, "a, b", Setting.REDELIVER_PREFIXES, "rq:, jobs"))));
+        assertTrue(problem.contains("maxmemory-prefixes: 'a,'")
+                && problem.contains("redeliver-prefixes: 'rq:,'"), problem);
+    }
 }
