@@ -8,7 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.archive.resp.ServerError;
 import org.bellwether.redis.dump.ValuePart;
 
-/// What a valid snapshot needs of a cluster, which may be too small for it. Any thread may add to it.
+/// The requirements that a cluster must meet to load a snapshot. Any thread may add to them.
 final class SnapshotNeeds {
     /// `maxmemory` counts so much for each row, and a key has one row at least.
     private static final int ROW_BYTES = 48;

@@ -1,4 +1,4 @@
-/// What each node checks about its own files, and how the other nodes learn of a failure.
+/// Each node checks its own files regularly, and reports failures to the other nodes.
 @NullMarked
 package org.bellwether.checks;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What takes effect when the two members of a real cluster have different or ambiguous files.
+/// Gives the two members of a real cluster different or ambiguous files, and checks the settings.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterFileVersionsTest {

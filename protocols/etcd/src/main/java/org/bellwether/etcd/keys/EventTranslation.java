@@ -24,7 +24,7 @@ final class EventTranslation {
     private Revision revision = Revision.NONE;
     private long heldBytes;
 
-    /// What a watch wants in its responses.
+    /// The options of a watch that select and format its events.
     record Options(boolean puts, boolean deletes, boolean previous, boolean fragments) {
         static Options of(WatchCreateRequest request) {
             var filters = request.getFiltersList();
