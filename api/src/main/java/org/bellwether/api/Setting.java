@@ -43,8 +43,13 @@ public enum Setting {
     /// The oldest server that must load the snapshots sent to `redis-cli --rdb` and to Redis
     /// replicas: one of [#RDB_FORMATS].
     RDB_FORMAT("redis-7.0", Setting::rdbFormat),
-    /// Key prefixes of the lists whose popped jobs are redelivered if a node fails, separated by
-    /// spaces; empty for none.
+    /// Whether the jobs of all queues are redelivered if a node fails: `yes` or `no`.
+    REDELIVER_ALL("no", text -> oneOf(List.of("yes", "no"), text)),
+    /// Key prefixes that never get redelivery, separated by spaces. They override `redeliver-all`
+    /// and `redeliver-prefixes`.
+    REDELIVER_EXCLUDE("", PrefixList::normalize),
+    /// Key prefixes of the queues that get redelivery without `redeliver-all`, separated by spaces;
+    /// empty for none.
     REDELIVER_PREFIXES("", PrefixList::normalize),
     /// Commands that take at least this many microseconds enter the slow log; -1 disables it.
     SLOWLOG_LOG_SLOWER_THAN("10000", text -> number(text, -1, Long.MAX_VALUE)),
@@ -98,7 +103,8 @@ public enum Setting {
     /// @throws IllegalArgumentException if it is not valid, with Redis's reason
     public String parse(String text) {
         var value = normalize(text);
-        if (this == HISTORY_PREFIXES || this == MAXMEMORY_PREFIXES || this == REDELIVER_PREFIXES)
+        if (this == HISTORY_PREFIXES || this == MAXMEMORY_PREFIXES || this == REDELIVER_PREFIXES
+                || this == REDELIVER_EXCLUDE)
             PrefixList.requireUnambiguous(value);
         return value;
     }

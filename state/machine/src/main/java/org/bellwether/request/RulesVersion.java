@@ -41,7 +41,7 @@ public final class RulesVersion {
     /// has this version.
     public static final int V6 = 6;
     /// All changes of a transaction or a script share one revision, and a watch notices a key that
-    /// came and went.
+    /// came and went. Sorted sets, scripts and transactions have redelivery.
     public static final int V7 = 7;
     /// The newest version that this program applies.
     public static final int NEWEST = V7;
@@ -76,7 +76,16 @@ public final class RulesVersion {
             case RangeRead _, ChangesRead _ -> V5;
             case Command.StopProgram _, ScriptEdit _, NoteEdit _ -> V5;
             case SettingsEdit(var values) ->
-                values.containsKey(Setting.REDELIVER_PREFIXES) ? V6 : V5;
+                values.keySet().stream().mapToInt(RulesVersion::neededBy).max().orElse(V5);
+        };
+    }
+
+    /// Returns the first version in which a cluster can store this setting.
+    public static int neededBy(Setting setting) {
+        return switch (setting) {
+            case REDELIVER_ALL, REDELIVER_EXCLUDE -> V7;
+            case REDELIVER_PREFIXES -> V6;
+            default -> V5;
         };
     }
 

@@ -28,6 +28,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.connection.RespNode;
 import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.RespRequest;
@@ -177,13 +178,13 @@ final class ConfigCommand {
     /// Only the leader evicts and keeps pops, by the settings in its log.
     private static void setLocally(RespNode node, SettingsEdit edit) {
         edit.values().forEach((setting, value) -> {
-            boolean isRedelivery = setting == Setting.REDELIVER_PREFIXES;
+            boolean isRedelivery = setting.word().startsWith("redeliver");
             if ((isRedelivery || setting.word().startsWith("maxmemory"))
                     && !value.equals(node.settings().get(setting))) {
                 throw new CommandError(failed(setting.word(),
                         Capability.CLUSTER_SETTINGS.isIn(node.store())
                                 ? "it cannot be changed inside a transaction"
-                                : "this needs version " + (isRedelivery ? 6 : 5)
+                                : "this needs version " + RulesVersion.neededBy(setting)
                                         + " of the cluster's rules; see `bell upgrade`"));
             }
         });

@@ -11,7 +11,6 @@ import java.util.SequencedSet;
 import java.util.Set;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Settings;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.KeepingPop;
@@ -49,7 +48,7 @@ public final class Redelivery {
     private final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
     private final SequencedSet<PopDelivery> inDoubt = new LinkedHashSet<>();
     private final Deque<PopDelivery> toConfirm = new ArrayDeque<>();
-    private QueuePrefixes queues = QueuePrefixes.of(Settings.DEFAULT);
+    private QueuePrefixes queues = QueuePrefixes.NONE;
     private KeptTotals kept = KeptTotals.NONE;
     private int batchesInFlight;
     private long lastBatchNanos;
@@ -71,7 +70,7 @@ public final class Redelivery {
 
     /// Whether the call is a pop that may take from a list with redelivery.
     public boolean covers(StoreCall call) {
-        if (queues.prefixes().isEmpty() || !KeepingPop.isPop(call.signature().redisName()))
+        if (queues.isOff() || !KeepingPop.isPop(call.signature().redisName()))
             return false;
         for (var key : call.keys())
             if (queues.cover(key)) return true;
@@ -173,7 +172,7 @@ public final class Redelivery {
     }
 
     public void onHeartbeat() {
-        if (queues.prefixes().isEmpty() && known.isEmpty()) {
+        if (queues.isOff() && known.isEmpty()) {
             failures.forgetMembers();
         } else {
             failures.observe(parts.views().get().node(), parts.views().get().cluster());

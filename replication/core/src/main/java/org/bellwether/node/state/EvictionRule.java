@@ -82,7 +82,7 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
     /// A key with a lease may be a lock, whose holder would not learn that it is gone.
     /// A list with redelivery holds jobs.
     boolean allows(StoredKey key) {
-        if (queues.cover(key.size().key()) && key.size().type().equals(ValueType.LIST.redisName()))
+        if (queues.name(key.size().key()) && key.size().type().equals(ValueType.LIST.redisName()))
             return false;
         if (key.isLeased() || needsExpiry && key.deadline() == Versioned.NEVER) return false;
         for (var prefix : prefixes) {

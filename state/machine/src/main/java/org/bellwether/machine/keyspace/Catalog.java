@@ -1,7 +1,6 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -39,7 +38,7 @@ public final class Catalog {
     long garbage;
     ScriptPages scripts = ScriptPages.NONE;
     private Settings settings = Settings.DEFAULT;
-    private QueuePrefixes queues = new QueuePrefixes(List.of());
+    private QueuePrefixes queues = QueuePrefixes.NONE;
     SideRows side = SideRows.NONE;
     /// From version 6 on they have their own rows, so that writes of collections do not copy them.
     Histories histories = Histories.NONE;

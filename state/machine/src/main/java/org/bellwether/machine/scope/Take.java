@@ -1,0 +1,23 @@
+package org.bellwether.machine.scope;
+
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.ValueType;
+
+/// Reports that a write has taken elements from a list, a sorted set or a stream, as a worker does.
+/// Only the leader knows of it.
+public record Take(Location key, ValueType type, long elements, Fate fate) {
+    /// Says where the elements are if the reply is lost.
+    public enum Fate {
+        /// They are kept for redelivery.
+        KEPT,
+        /// The reply has their only copy.
+        UNKEPT,
+        /// Like [#UNKEPT], although the queue has redelivery: they exceed one of its limits.
+        OVER_LIMIT,
+        /// The same write has changed something else, so the library keeps its own record. Examples
+        /// are `LMOVE`, `XREADGROUP` and BullMQ's scripts.
+        RECORDED,
+        /// The write was no worker's: redelivery has put the elements back.
+        RETURNED
+    }
+}
