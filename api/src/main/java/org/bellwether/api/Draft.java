@@ -1,5 +1,6 @@
 package org.bellwether.api;
 
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,16 @@ public interface Draft {
     /// @return false if this draft cannot do that
     default boolean publish(Bytes channel, Bytes message) {
         return false;
+    }
+
+    /// Ends the program. Keeps for redelivery the elements that it has removed from queues and has
+    /// in its replies, if it has changed nothing else.
+    ///
+    /// @param popId   names the kept elements; null to keep none
+    /// @param replies in Redis's protocol
+    /// @return the size of the kept elements; 0 if there are none
+    default int keepRemoved(@Nullable Bytes popId, List<Bytes> replies) {
+        return 0;
     }
 
     /// Lists keys, with the program's own changes.

@@ -219,10 +219,12 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int WAITS_SERVED_BYTES_MAX = 256 * 1024;
     /// Time for the leader to take an element for a call, or to confirm after the call's timeout that there is none.
     public static final Duration WAIT_LEADER_TIMEOUT = Duration.ofSeconds(5);
-    /// Pops of one node's clients from lists with redelivery that are running or not confirmed.
+    /// Pops of one node's clients with redelivery that are running or not confirmed.
     public static final int KEPT_POPS_MAX = 128 * 1024;
     /// The size of the elements of one such pop, if it takes more than one. Each counts 32 bytes more.
     public static final int KEPT_POP_BYTES_MAX = 4 * 1024 * 1024;
+    /// The size of all kept pops of a cluster, unless a quarter of `maxmemory` is less.
+    public static final int KEPT_BYTES_MAX = 256 * 1024 * 1024;
     /// For how long one turn of the event loop works on waiting calls.
     public static final Duration TURN_WAIT_TIME = Duration.ofMillis(3);
 

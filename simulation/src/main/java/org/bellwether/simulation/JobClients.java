@@ -29,15 +29,24 @@ import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
-/// A producer and workers on a list with redelivery. Each job that was pushed must start, and in a
-/// healthy cluster only once. A job counts when its worker starts it, not when its reply is sent.
+/// A producer and workers on two lists and a sorted set with redelivery. Each job that was pushed must
+/// start, and in a healthy cluster only once. A job counts when its worker starts it, not when its
+/// reply is sent.
 final class JobClients {
     private static final String QUEUE = "queue:jobs";
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int WORKERS = 5;
     private static final List<StoreCall> POPS = Stream.of("BRPOP queue:idle # 0.3", "BLPOP # 0.3",
-            "BLMPOP 0.3 1 # RIGHT COUNT 3", "RPOP #", "LPOP # 2", "LMPOP 2 other # LEFT")
+            "BLMPOP 0.3 1 # RIGHT COUNT 3", "RPOP #", "LPOP # 2", "LMPOP 2 other # LEFT",
+            "BZPOPMIN schedule 0.3", "ZPOPMAX schedule 2")
             .map(line -> RedisCommands.call(line.replace("#", QUEUE).split(" ", -1))).toList();
+    private static final List<String> PROGRAMS = List.of("RPOP batch", "LRANGE batch 0 -1;DEL batch",
+            "LRANGE batch 0 2;LTRIM batch 3 -1",
+            "ZRANGEBYSCORE schedule 0 4;ZREMRANGEBYSCORE schedule 0 4");
+    /// The producer applies them in this order. Older rules refuse the second.
+    private static final List<Command> SETTINGS = List.of(
+            new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, "queue:")),
+            new SettingsEdit(Map.of(Setting.REDELIVER_ALL, "yes")));
 
     private final World world;
     private final Chance chance;
@@ -47,7 +56,7 @@ final class JobClients {
     private final Set<String> started = new HashSet<>();
     private @Nullable SimulatedNode stopping;
     private @Nullable Predicate<SimulatedNode> scriptedFault;
-    private boolean isConfigured;
+    private int appliedSettings;
     private boolean injectsFaults;
     private boolean isStopped;
     private boolean isOver;
@@ -89,7 +98,7 @@ final class JobClients {
 
     /// Whether all jobs have started, and none can return. The workers end then.
     boolean finish(Map<Bytes, Versioned> rows) {
-        isOver = unstarted.isEmpty() && !rows.containsKey(Bytes.utf8(QUEUE))
+        isOver = unstarted.isEmpty() && Stream.of(QUEUE, "schedule", "batch").map(Bytes::utf8).noneMatch(rows::containsKey)
                 && Catalog.read(RulesVersion.V6, rows::get).kept().pops() == 0;
         return isOver;
     }
@@ -101,15 +110,24 @@ final class JobClients {
     private void produce() {
         if (isStopped) return;
         world.after(chance.untilNext(25 * World.MILLI), this::produce);
+        int applied = appliedSettings;
+        if (applied < SETTINGS.size())
+            write(SETTINGS.get(applied), () -> appliedSettings = Math.max(appliedSettings, applied + 1));
+        if (applied == 0) return;
         var job = "job" + ++pushed + ".".repeat(chance.below(500));
-        boolean pushes = isConfigured;
-        Command command = pushes
-                ? new Command.DefinedCall(RedisCommands.call("LPUSH", QUEUE, job))
-                : new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, "queue:"));
+        var push = switch (applied < SETTINGS.size() ? 0 : chance.below(3)) {
+            case 0 -> RedisCommands.call("LPUSH", QUEUE, job);
+            case 1 -> RedisCommands.call("LPUSH", "batch", job);
+            default -> RedisCommands.call("ZADD", "schedule", Integer.toString(pushed % 10), job);
+        };
+        write(new Command.DefinedCall(push), () -> {
+            if (!started.contains(job)) unstarted.add(job);
+        });
+    }
+
+    private void write(Command command, Runnable applied) {
         anyNode().onLoop(node -> node.store().write(command, TIMEOUT, outcome -> {
-            if (!(outcome instanceof Outcome.Applied)) return;
-            isConfigured = true;
-            if (pushes && !started.contains(job)) unstarted.add(job);
+            if (outcome instanceof Outcome.Applied) applied.run();
         }));
     }
 
@@ -191,7 +209,10 @@ final class JobClients {
             // A worker that is killed while it waits.
             if (!isStopped && chance.percent(5)) close();
             Consumer<Outcome> reply = outcome -> answer(node, delivery, outcome);
-            if (WaitingCall.mayWait(call)) {
+            if (node.redelivery().coversPrograms() && chance.percent(30)) {
+                var program = PROGRAMS.get(chance.below(PROGRAMS.size()));
+                node.store().write(JobPrograms.of(delivery.id(), program), TIMEOUT, reply);
+            } else if (WaitingCall.mayWait(call)) {
                 wait = node.store().await(new WaitingCall(0, delivery.keeping(call)),
                         Consistency.LINEARIZABLE, reply);
             } else {
@@ -200,7 +221,7 @@ final class JobClients {
         }
 
         private void answer(Node node, PopDelivery delivery, Outcome outcome) {
-            if (!delivery.answered(outcome)) {
+            if (!delivery.answered(outcome, PopDelivery::bytesOfPop)) {
                 world.after(20 * World.MILLI, this::pop);
             } else if (isClosed) {
                 delivery.abandon();

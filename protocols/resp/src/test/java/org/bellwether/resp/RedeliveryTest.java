@@ -48,13 +48,13 @@ class RedeliveryTest {
     }
 
     @Test
-    void onlyPlainPopsWithElementsNeedAConfirmation() throws IOException {
+    void onlyPopsWithElementsNeedAConfirmation() throws IOException {
         for (var line : List.of("SELECT 2", "RPUSH q 1 2 3 4 5 6 7 8 9", "RPUSH other 1",
                 "LPOP other", "MULTI", "LPOP q", "EXEC", "LPOP q 0", "LPOP q", "RPOP q 2",
                 "LMPOP 2 x q LEFT", "BLPOP x q 0", "BRPOP q 0", "BLMPOP 0 1 q LEFT COUNT 5",
                 "LPOP q", "BLPOP q 0.01"))
             admin.say(line);
-        awaitPops(0, 6, 0);
+        awaitPops(0, 7, 0);
         assertEquals("0", ask("DBSIZE"));
     }
 
@@ -84,6 +84,37 @@ class RedeliveryTest {
         }
         awaitPops(0, 0, 1);
         assertEquals("[a, b]", ask("LRANGE q 0 -1"));
+    }
+
+    @Test
+    void sortedSetPopsScriptsAndTransactionsReturnWhatTheirClientMisses() throws IOException {
+        for (var line : List.of("CONFIG SET redeliver-all yes", "ZADD due 1 a 2 b 3 c",
+                "RPUSH batch d e", "SET token secret", "CLIENT PAUSE 500 WRITE"))
+            ask(line);
+        try (var gone = node.connect()) {
+            gone.line("EVAL return(redis.call('GETDEL','token')) 0").line("ZPOPMAX due")
+                    .line("EVAL return{redis.call('ZRANGE','due',0,0),redis.call('ZREM','due','a')} 0")
+                    .line("MULTI").line("LRANGE batch 0 -1").line("DEL batch").line("EXEC")
+                    .endOutput();
+            assertEquals("secret", gone.read());
+            awaitPops(0, 0, 3);
+        }
+        assertEquals("[a, 1, b, 2, c, 3]", ask("ZRANGE due 0 -1 WITHSCORES"));
+        assertEquals("[d, e]", ask("LRANGE batch 0 -1"));
+        assertEquals("0", ask("EXISTS token"));
+    }
+
+    @Test
+    void atTheLimitOfBytesAPopRunsWithoutProtection_andIsCounted() throws IOException {
+        admin.call("RPUSH", "q", "a", "b", "j".repeat(16 << 20));
+        ask("CONFIG SET maxmemory 60mb");
+        try (var stalled = node.connect()) {
+            stalled.line("RPOP q");
+            awaitPops(1, 0, 0);
+            assertEquals("a", ask("LPOP q"));
+            assertEquals("[q, b]", ask("BLPOP q 0"));
+            assertTrue(ask("INFO stats").contains("redelivery_unprotected_pops:2\r"));
+        }
     }
 
     @Test

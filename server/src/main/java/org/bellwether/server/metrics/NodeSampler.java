@@ -114,8 +114,11 @@ final class NodeSampler {
         samples.counter("bellwether_redelivery_confirmed_pops_total",
                 "Pops that this node has confirmed.", figures.confirmed());
         samples.counter("bellwether_redelivery_returned_pops_total",
-                "Pops that this node has returned to their lists for redelivery.",
+                "Pops that this node has returned to their queues for redelivery.",
                 figures.returned());
+        samples.counter("bellwether_redelivery_unprotected_pops_total",
+                "Pops that ran without redelivery because they exceeded one of its limits.",
+                figures.unprotected());
     }
 
     private static void sampleHistories(Samples samples, HistoryFigures figures) {

@@ -14,6 +14,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
@@ -83,13 +84,17 @@ final class CoordinationRecorder {
 
     /// Performs a write. A program publishes its code as a message.
     void write(Command command) {
+        write(command, (code, draft) -> {
+            draft.publish(Bytes.utf8("channel"), code);
+            return Bytes.EMPTY;
+        });
+    }
+
+    void write(Command command, ProgramRunner runner) {
         var name = command.getClass().getSimpleName();
         var encoded = CommandCodec.encode(command);
         append(name, entry -> addAnswer(name, encoded,
-                entry.perform(CommandCodec.decode(encoded, state().calls()), (code, draft) -> {
-                    draft.publish(Bytes.utf8("channel"), code);
-                    return Bytes.EMPTY;
-                })));
+                entry.perform(CommandCodec.decode(encoded, state().calls()), runner)));
     }
 
     void read(RangeRead read) {

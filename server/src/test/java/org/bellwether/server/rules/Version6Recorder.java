@@ -20,6 +20,7 @@ import org.bellwether.api.Txn;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.call.PopRelease;
+import org.bellwether.machine.call.QueueRole;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.BadFrameException;
@@ -120,7 +121,7 @@ final class Version6Recorder {
 
     private void call(String line) {
         var call = RedisCommands.call(line.split(" ", -1));
-        if (KeepingPop.isPop(call.signature().redisName())) {
+        if (QueueRole.of(call.signature().redisName()).isPop()) {
             unreleased.addFirst(new PopId(NODE, pops++));
             call = KeepingPop.of(call, unreleased.getFirst());
         }

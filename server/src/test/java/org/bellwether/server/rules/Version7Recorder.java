@@ -1,23 +1,40 @@
 package org.bellwether.server.rules;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
+import org.bellwether.fields.PopId;
+import org.bellwether.machine.call.PopRelease;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 
-/// Records the log of version 7: transactions whose commands share a revision.
+/// Records the log of version 7: transactions whose commands share a revision, and the elements
+/// that programs take from queues.
 final class Version7Recorder {
     /// `%` stands for a key with a history.
     private static final List<String> CALLS = List.of("RPUSH % a b", "LPOP % 2", "HSET % f v",
             "SETBIT % 3 1", "MOVE % 1");
+    private static final List<List<Step>> TAKES = List.of(List.of(call("ZPOPMIN set 2")),
+            List.of(call("LPOP list"), call("RPOP list 2"), call("ZPOPMAX set")),
+            List.of(call("LRANGE list 0 -1"), new Command.Delete(Bytes.utf8("list"))),
+            List.of(call("ZRANGE set 0 -1"), new Command.Delete(Bytes.utf8("set"))),
+            List.of(call("ZUNIONSTORE set 1 set")));
+    private static final NodeId NODE = new NodeId(new UUID(7, 7));
 
     private final CoordinationRecorder recorder = new CoordinationRecorder();
     /// Java specifies the algorithm of this class, so every JDK gives the same requests.
@@ -38,7 +55,29 @@ final class Version7Recorder {
             recorder.write(new Command.Transaction(List.of(),
                     Stream.generate(this::step).limit(1 + random.nextInt(6)).toList()));
         }
+        recorder.begin("kept elements");
+        recorder.write(new SettingsEdit(Map.of(Setting.REDELIVER_ALL, "yes")));
+        for (int i = 0; i < 200; i++)
+            takeAndRelease(i);
         return recorder.log();
+    }
+
+    private void takeAndRelease(int number) {
+        var member = "m" + random.nextInt(6);
+        recorder.write(new Command.Transaction(List.of(), List.of(call("RPUSH list a " + member),
+                call("ZADD set " + number + " " + member), call("ZREM set m" + number % 9))));
+        var steps = TAKES.get(random.nextInt(TAKES.size()));
+        recorder.write(new Command.Program(Bytes.utf8("take")), (_, draft) -> {
+            var replies = new ArrayList<Bytes>();
+            for (var step : steps) {
+                if (draft.perform(step).orThrow().result() instanceof Result.Output(var reply))
+                    replies.add(reply);
+            }
+            draft.keepRemoved(Bytes.wrap(new PopId(NODE, number).encode()), replies);
+            return Bytes.EMPTY;
+        });
+        recorder.write((random.nextInt(3) == 0 ? PopRelease.RETURN_POPS : PopRelease.CONFIRM_POPS)
+                .of(List.of(new PopId(NODE, number - 5))));
     }
 
     private Step step() {
@@ -53,6 +92,9 @@ final class Version7Recorder {
     }
 
     private static Step call(String line) {
-        return new Command.DefinedCall(RedisCommands.call(line.split(" ", -1)));
+        var call = RedisCommands.call(line.split(" ", -1));
+        return call.signature().writes()
+                ? new Command.DefinedCall(call)
+                : new Read.DefinedQuery(call, 0, 0);
     }
 }

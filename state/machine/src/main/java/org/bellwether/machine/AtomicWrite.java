@@ -1,6 +1,7 @@
 package org.bellwether.machine;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.bellwether.api.Adopt;
@@ -24,10 +25,13 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
@@ -49,9 +53,12 @@ final class AtomicWrite implements Draft {
     private final WriteLimits limits;
     private final WriteHost host;
     private final Work work;
+    private final WriteTakes takes;
+    private final long bytesBefore;
     private final long stepsBefore;
     private final long rowBytesBefore;
     private final int rowsBefore;
+    private List<Take> returns = List.of();
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
     private boolean isDiscarded;
@@ -68,6 +75,8 @@ final class AtomicWrite implements Draft {
         this.limits = limits;
         this.host = host;
         this.work = work;
+        this.takes = new WriteTakes(execution, work);
+        this.bytesBefore = entry.bytes();
         this.stepsBefore = work.steps() + execution.callSteps();
         this.rowBytesBefore = keyspace.changedBytes();
         this.rowsBefore = keyspace.changedRows();
@@ -88,6 +97,11 @@ final class AtomicWrite implements Draft {
         return hasGrown;
     }
 
+    /// See [OpenEntry#takes].
+    List<Take> takes() {
+        return returns.isEmpty() ? takes.takes() : returns;
+    }
+
     private boolean mayGrow(Command command) {
         if (command instanceof Command.InDatabase it) return mayGrow(it.command());
         if (command instanceof Command.AnyCall call) return execution.isLimitedByMaxmemory(call);
@@ -102,6 +116,7 @@ final class AtomicWrite implements Draft {
                 || command instanceof Command.Program || command instanceof NoteEdit
                 || command instanceof Once;
         execution.setReturnsLongStrings(hasSteps);
+        execution.reportTakesTo(takes);
         keyspace.limitChanges(rowsBefore + limits.rowsMax(),
                 rowBytesBefore + limits.rowBytesMax());
         try {
@@ -113,7 +128,9 @@ final class AtomicWrite implements Draft {
 
     private Outcome dispatch(Command command, ProgramRunner runner) {
         return switch (command) {
-            case Command.Plain plain -> change(plain, CommandExecutor::perform);
+            case Command.DefinedCall(var call) when call.signature() instanceof PopRelease how ->
+                release(how, PopRelease.idsIn(call));
+            case Command.Plain plain -> change(plain, (_, it) -> takes.perform(it, true));
             case Command.Transaction transaction ->
                 entry.atOneRevision(() -> performAll(transaction));
             case Command.Program(var code) -> entry.atOneRevision(() -> run(runner, code));
@@ -129,6 +146,22 @@ final class AtomicWrite implements Draft {
             case Command.Change _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };
+    }
+
+    private Outcome release(PopRelease how, List<PopId> ids) {
+        long touched = keyspace.touchedBytes();
+        long returned = 0;
+        if (how == PopRelease.CONFIRM_POPS) {
+            execution.keys().apply(new Mutation.ReleasePops(ids, false));
+        } else if (keyspace.catalog().settings().isImporting()) {
+            return IMPORTING;
+        } else {
+            var running = new PopReturn(execution);
+            returned = running.perform(ids);
+            returns = running.takes();
+        }
+        work.addBytes(keyspace.touchedBytes() - touched);
+        return applied(new Result.Amount(returned));
     }
 
     private Outcome performTxn(Txn txn) {
@@ -194,7 +227,6 @@ final class AtomicWrite implements Draft {
     private <C extends Command> Outcome change(C command,
             BiFunction<CommandExecutor, C, Outcome> how) {
         if (keyspace.catalog().settings().isImporting() && !isNoted
-                && !PopRelease.isConfirmation(command)
                 && (command instanceof Command.Plain || command instanceof Upload))
             return IMPORTING;
         long writes = keyspace.rowWrites();
@@ -212,9 +244,10 @@ final class AtomicWrite implements Draft {
     private Outcome performStep(Step step) {
         work.add(STEP_STEPS);
         var outcome = switch (step) {
-            case Command.Plain command -> change(command, CommandExecutor::perform);
+            case Command.Plain command -> change(command, (_, it) -> takes.perform(it, false));
             case Read.Plain read -> {
                 entry.onStep(read);
+                takes.onRead(read);
                 yield execution.answer(read);
             }
         };
@@ -225,6 +258,7 @@ final class AtomicWrite implements Draft {
         var changed = execution.changedWatch(transaction);
         if (changed != null) return changed;
         var outcomes = new ArrayList<Outcome>(transaction.steps().size());
+        var replies = new ArrayList<Bytes>();
         long bytes = 0;
         for (var step : transaction.steps()) {
             var outcome = CommandExecutor.isWatch(step)
@@ -238,7 +272,10 @@ final class AtomicWrite implements Draft {
             requireFits(bytes);
             entry.setProgramBytes(bytes);
             outcomes.add(outcome);
+            if (outcome instanceof Outcome.Applied(Result.Output(var reply), var _))
+                replies.add(reply);
         }
+        takes.finish(null, replies, 0);
         return applied(new Result.Steps(outcomes));
     }
 
@@ -342,8 +379,17 @@ final class AtomicWrite implements Draft {
     public boolean publish(Bytes channel, Bytes message) {
         return guarded(() -> {
             work.add(MESSAGE_STEPS);
+            takes.onOtherChange();
             return execution.publish(channel, message);
         });
+    }
+
+    @Override
+    public int keepRemoved(@Nullable Bytes popId, List<Bytes> replies) {
+        var id = popId == null ? null : PopId.read(new FieldReader(popId.array()));
+        // The kept elements name their keys again, which at most doubles the mutations so far.
+        long roomBytes = limits.bytesMax() - 2 * (entry.bytes() - bytesBefore);
+        return guarded(() -> takes.finish(id, replies, roomBytes));
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.bellwether.api.StoreCall;
 import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.KeepingPop;
+import org.bellwether.machine.call.SortedSetLayout;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
@@ -21,6 +22,7 @@ import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.CommandScope.Setting;
 import org.bellwether.machine.scope.RefusalException;
+import org.bellwether.machine.scope.TakeListener;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
@@ -43,6 +45,7 @@ final class CallRunner {
     private final TurnBudget budget;
     private long blockBytesMax = Limits.CHANGED_BLOCK_BYTES_MAX;
     private @Nullable Journal journal;
+    private @Nullable TakeListener takes;
     private long steps;
     private long heldBytesMax = Long.MAX_VALUE;
 
@@ -80,6 +83,15 @@ final class CallRunner {
         heldBytesMax = bytes;
     }
 
+    SortedSetLayout sortedSets() {
+        return table.sortedSets();
+    }
+
+    /// Sets the listener of each later write.
+    void reportTakesTo(@Nullable TakeListener listener) {
+        takes = listener;
+    }
+
     /// Returns the work of all calls so far.
     long steps() {
         return steps;
@@ -107,6 +119,7 @@ final class CallRunner {
                 ^ keyspace.sharingCommands() * SEED_SPREAD;
         var scope = new CommandScope(keyspace, setting(database, now.clockMillis(), seed,
                 workFor(arguments)));
+        scope.reportTakesTo(takes);
         return change(keyspace, name, scope, task, () -> {
             scope.commit(keyspace);
             return keyspace.revision();

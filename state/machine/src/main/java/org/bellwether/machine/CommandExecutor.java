@@ -2,6 +2,7 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -52,6 +53,7 @@ public final class CommandExecutor {
     /// Whether the leader executes the commands, with the limits of version 5.
     private final boolean isRecorded;
     private boolean returnsLongStrings;
+    private Function<Location, Mutation.Direct> deletion = Mutation.Delete::new;
 
     /// Creates an executor that records no mutations, and has the fixed limits of the event loop.
     public CommandExecutor(ChangedKeyspace keyspace, CallTable table, Limits limits,
@@ -84,6 +86,16 @@ public final class CommandExecutor {
 
     public ChangedKeyspace keyspace() {
         return keyspace;
+    }
+
+    /// Lets the following commands report what they take from queues.
+    void reportTakesTo(WriteTakes takes) {
+        calls.reportTakesTo(takes);
+        deletion = takes::beforeDeletion;
+    }
+
+    CallRunner calls() {
+        return calls;
     }
 
     KeyMutator keys() {
@@ -338,7 +350,7 @@ public final class CommandExecutor {
     private boolean change(int database, Command.Single command, @Nullable Versioned current) {
         return keys.apply(switch (command) {
             case Command.Put put -> toMutation(database, put, current);
-            case Command.Delete delete -> new Mutation.Delete(new Location(database, delete.key()));
+            case Command.Delete delete -> deletion.apply(new Location(database, delete.key()));
         });
     }
 

@@ -20,6 +20,7 @@ import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
+import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
@@ -55,6 +56,7 @@ public final class OpenEntry {
     private long programBytes;
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
+    private List<Take> takes = List.of();
     private @Nullable UsedKeys usedKeys;
     private boolean isTick;
     private boolean isSpoiled;
@@ -108,6 +110,7 @@ public final class OpenEntry {
         var write = new AtomicWrite(this, execution, keyspace, limits, host, work);
         try {
             var outcome = write.perform(command, runner);
+            takes = write.takes();
             if (write.isDiscarded()) takeBack();
             hasOnlyRemoved = write.hasOnlyRemoved();
             hasGrown = write.hasGrown();
@@ -194,11 +197,17 @@ public final class OpenEntry {
         return hasGrown && hasChanged();
     }
 
+    /// Returns what the last write has taken from queues, or has returned to them.
+    public List<Take> takes() {
+        return takes;
+    }
+
     private void begin() {
         if (isSpoiled) throw new IllegalStateException("a write was taken back");
         lastStart = journal.length();
         rowWritesBefore = writes();
         hasOnlyRemoved = true;
+        takes = List.of();
         host.budget().renew();
         programBytes = 0;
     }
@@ -217,6 +226,7 @@ public final class OpenEntry {
         isSpoiled |= writes() != rowWritesBefore;
         journal.truncate(lastStart);
         hasOnlyRemoved = true;
+        takes = List.of();
     }
 
     /// Whether the last write has added nothing but what removes data.

@@ -13,6 +13,7 @@ import org.bellwether.api.StoreCall;
 import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.CollectionTimer;
+import org.bellwether.machine.call.SortedSetLayout;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.redis.bits.BitmapCommands;
@@ -41,6 +42,7 @@ import org.bellwether.redis.stream.StreamWaits;
 import org.bellwether.redis.string.StringCommands;
 import org.bellwether.redis.string.StringSetCommands;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.zset.RedeliveredMembers;
 import org.bellwether.redis.zset.SortedSetCommands;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +106,11 @@ public final class RedisCommands implements CallTable {
             case ZSET -> SortedSetCommands.TIMER;
             case STRING, LIST, SET, STREAM -> null;
         };
+    }
+
+    @Override
+    public SortedSetLayout sortedSets() {
+        return RedeliveredMembers.LAYOUT;
     }
 
     @Override

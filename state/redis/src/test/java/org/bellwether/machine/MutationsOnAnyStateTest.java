@@ -39,10 +39,11 @@ class MutationsOnAnyStateTest {
             "LINSERT K BEFORE E E", "LSET K N E", "LPOP K N", "LTRIM K N -2",
             "HSET K E E E E E E E E", "HDEL K E E E", "SADD K E E E E E E E E", "SPOP K N",
             "SUNIONSTORE K K K", "ZADD K N E N E N E N E", "ZREMRANGEBYRANK K 0 N",
+            "ZPOPMIN K N", "ZREM K E E E E E E",
             "XADD K * f E", "SETBIT K N 1", "MOVE K 1", "COPY K K DB 1 REPLACE", "SWAPDB 0 1");
 
     private final Random random = new Random(SEED);
-    private final LeadingMachine leader = new LeadingMachine(RulesVersion.V6, START_MILLIS);
+    private final LeadingMachine leader = new LeadingMachine(RulesVersion.V7, START_MILLIS);
     private long millis = START_MILLIS;
 
     private byte[] nextEntry() {
@@ -65,7 +66,7 @@ class MutationsOnAnyStateTest {
                 var call = Calls.of(words[0],
                         Stream.of(words).skip(1).map(this::filled).toArray(String[]::new));
                 yield new Command.DefinedCall(
-                        words[0].equals("LPOP") ? KeepingPop.of(call, anyPop()) : call);
+                        words[0].matches("LPOP|ZPOPMIN") ? KeepingPop.of(call, anyPop()) : call);
             }
         };
     }
@@ -89,7 +90,7 @@ class MutationsOnAnyStateTest {
 
     @Test
     void aReplicaWithOtherKeysAppliesThem_andKeepsEachBlockInOneTree() {
-        var replica = new LeadingMachine(RulesVersion.V6, START_MILLIS);
+        var replica = new LeadingMachine(RulesVersion.V7, START_MILLIS);
         for (int i = 0; i < 6_000; i++) {
             var payload = nextEntry();
             if (random.nextInt(4) > 0) replica.apply(payload);

@@ -289,11 +289,12 @@ final class InfoCommand {
         line("total_error_replies", server.counters().errors);
         line("evicted_clients", server.counters().evicted);
         var redelivery = server.node().redelivery();
-        var pops = redelivery == null ? new Redelivery.Figures(0, 0, 0, 0) : redelivery.figures();
+        var pops = redelivery == null ? new Redelivery.Figures(0, 0, 0, 0, 0) : redelivery.figures();
         lineAboutKeys("redelivery_kept_pops", pops.keptPops());
         lineAboutKeys("redelivery_kept_bytes", pops.keptBytes());
         lineAboutKeys("redelivery_confirmed_pops", pops.confirmed());
         lineAboutKeys("redelivery_returned_pops", pops.returned());
+        lineAboutKeys("redelivery_unprotected_pops", pops.unprotected());
         var channels = server.channels().names();
         long sharded = channels.stream().filter(ShardChannels::isMarked).count();
         line("pubsub_channels", channels.size() - sharded);

@@ -14,6 +14,7 @@ import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
 import org.bellwether.frontend.Capability;
+import org.bellwether.machine.call.QueueRole;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.command.HandledCommand;
 import org.bellwether.redis.key.DatabaseNumbers;
@@ -59,6 +60,7 @@ final class Transaction implements ReplyFormat {
     private static final int TURN_COMMANDS_MAX = 4_096;
 
     private final Session session;
+    private final List<WatchedKey> watches;
     private final List<Part> parts = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     /// Null unless a command needs it.
@@ -69,17 +71,19 @@ final class Transaction implements ReplyFormat {
     /// For the next command that is planned.
     private int database;
 
-    private Transaction(Session session, List<RespRequest> queued, NodeScripts scripts) {
+    private Transaction(Session session, List<RespRequest> queued, List<WatchedKey> watches,
+            NodeScripts scripts) {
         this.session = session;
-        this.program = needsProgram(queued, session.server().store())
-                ? new ClientProgram(session, scripts)
+        this.watches = watches;
+        this.program = needsProgram(queued, session.server().store()) || mayPop(queued, session)
+                ? new ClientProgram(session, scripts, watches)
                 : null;
         this.database = session.database();
     }
 
     /// Plans the next commands, and starts the transaction after the last one. A long one takes several
     /// turns of the loop.
-    private void plan(List<RespRequest> queued, RespRequest exec, List<WatchedKey> watches) {
+    private void plan(List<RespRequest> queued, RespRequest exec) {
         var node = session.server().node();
         // `SELECT` counts for the plans after it, but for the connection only when its reply is written.
         int selected = session.database();
@@ -98,12 +102,12 @@ final class Transaction implements ReplyFormat {
             session.select(selected);
         }
         if (parts.size() == queued.size()) {
-            start(exec, watches);
+            start(exec);
             return;
         }
         var _ = node.loop().schedule(() -> {
             try {
-                plan(queued, exec, watches);
+                plan(queued, exec);
             } catch (CommandError refused) {
                 exec.refuse(refused);
             } catch (RuntimeException broken) {
@@ -119,6 +123,24 @@ final class Transaction implements ReplyFormat {
             return true;
         return Capability.LOGGED_MESSAGES.isIn(store) && publishesInLog(queued)
                 || queued.stream().anyMatch(each -> isNewerRead(each, store));
+    }
+
+    /// Whether the commands only remove elements, and their replies can have some of a queue with
+    /// redelivery. Only a program can keep those.
+    private static boolean mayPop(List<RespRequest> queued, Session session) {
+        var redelivery = session.server().node().redelivery();
+        if (redelivery == null || !redelivery.coversPrograms()) return false;
+        boolean showsQueue = false;
+        boolean mayPop = false;
+        for (var each : queued) {
+            var role = QueueRole.of(each.name());
+            boolean removes = role.isPop() || role == QueueRole.REMOVAL;
+            if (each.mayWrite() && !removes) return false;
+            if (!showsQueue && (role.isPop() || role == QueueRole.READ))
+                showsQueue = each.arguments().allBytes().stream().anyMatch(redelivery::covers);
+            mayPop |= removes && showsQueue;
+        }
+        return mayPop;
     }
 
     /// The log carries the messages of a program, so they arrive in the same order as the writes. A
@@ -141,7 +163,7 @@ final class Transaction implements ReplyFormat {
         if (!multi.isOpen()) throw new CommandError("ERR EXEC without MULTI");
         var watches = multi.watches();
         var queued = multi.take();
-        new Transaction(session, queued, scripts).plan(queued, request, watches);
+        new Transaction(session, queued, watches, scripts).plan(queued, request);
     }
 
     private Part part(RespRequest queued) {
@@ -183,9 +205,9 @@ final class Transaction implements ReplyFormat {
         return new Part.InStore(plan.format());
     }
 
-    private void start(RespRequest request, List<WatchedKey> watches) {
+    private void start(RespRequest request) {
         if (program != null) {
-            request.write(new Command.Program(program.encode(watches)), this);
+            request.writeProgram(program, this);
             return;
         }
         if (steps.isEmpty() && watches.isEmpty()) {

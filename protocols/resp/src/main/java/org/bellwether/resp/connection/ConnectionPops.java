@@ -1,15 +1,20 @@
 package org.bellwether.resp.connection;
 
 import io.netty.channel.ChannelFuture;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.StoreCall;
-import org.bellwether.machine.call.KeepingPop;
+import org.bellwether.machine.call.QueueRole;
 import org.bellwether.node.redelivery.PopDelivery;
 import org.bellwether.node.redelivery.Recipient;
 import org.bellwether.node.redelivery.Redelivery;
@@ -17,20 +22,33 @@ import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
 
 /// Tells [Redelivery] what becomes of the replies to one connection's pops.
+///
+/// Any program may turn out to be a pop. A scheduler moves its jobs with further commands, and a pool
+/// lends its connection to workers in between. So only the same program confirms such a pop.
 final class ConnectionPops {
     private static final Outcome STOPPING = new Outcome.Overloaded(Outcome.Busy.NOT_READY,
             "the node is stopping");
+    /// For how long a pop waits for confirmations at a limit, before it runs without protection.
+    private static final long LIMIT_WAIT_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long LIMIT_CHECK_MILLIS = 10;
 
     private final RespPortState server;
     private final RespConnection connection;
     /// The pops whose replies are not written yet.
-    private final Map<RespRequest, PopDelivery> running = new HashMap<>();
+    private final Map<RespRequest, RunningPop> running = new HashMap<>();
     /// The pops whose replies are in the connection's buffer.
     private final List<PopDelivery> written = new ArrayList<>(0);
     /// Null until the first pop with redelivery.
     private @Nullable Recipient recipient;
+    /// Null until the first program with redelivery.
+    private @Nullable Recipient programRecipient;
+    /// The [#identityOf] the last program that has popped; 0 before.
+    private int poppingProgram;
     private boolean isClientGone;
     private boolean hasDroppedRequest;
+    private boolean checksLimit;
+
+    private record RunningPop(PopDelivery delivery, ToIntFunction<Bytes> keptBytes) {}
 
     ConnectionPops(RespPortState server, RespConnection connection) {
         this.server = server;
@@ -43,8 +61,42 @@ final class ConnectionPops {
     }
 
     void onRequest(RespRequest request) {
-        if (recipient != null && KeepingPop.isPop(request.name()))
-            recipient.onNextPop(!running.isEmpty() || hasWritten());
+        boolean overlaps = !running.isEmpty() || hasWritten();
+        if (recipient != null && isPop(request)) recipient.onNextPop(overlaps);
+        if (programRecipient != null && request.hasEffectsInReply()
+                && (overlaps || isPoppingProgram(request)))
+            programRecipient.onNextPop(overlaps);
+    }
+
+    private static boolean isPop(RespRequest request) {
+        return QueueRole.of(request.name()).isPop();
+    }
+
+    private boolean isPoppingProgram(RespRequest request) {
+        return poppingProgram != 0 && request.hasEffectsInReply()
+                && identityOf(request) == poppingProgram;
+    }
+
+    /// Returns an odd hash of a script's text or name. All transactions count as one program.
+    private static int identityOf(RespRequest request) {
+        return request.isExec() ? 1 : Arrays.hashCode(request.arguments().raw(1)) << 1 | 1;
+    }
+
+    /// Whether a request must wait a moment, because redelivery has no room for its elements.
+    boolean holds(@Nullable RespRequest request) {
+        var redelivery = server.node().redelivery();
+        if (request == null || redelivery == null || !redelivery.isFull()
+                || !isPop(request) && !isPoppingProgram(request)
+                || System.nanoTime() - request.arrivedNanos() >= LIMIT_WAIT_NANOS)
+            return false;
+        if (!checksLimit) {
+            checksLimit = true;
+            var _ = server.node().loop().schedule(() -> {
+                checksLimit = false;
+                connection.activate();
+            }, LIMIT_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return true;
     }
 
     /// Returns the call that the store gets for a request; null if this has answered the request.
@@ -52,25 +104,51 @@ final class ConnectionPops {
     StoreCall begin(RespRequest request, StoreCall call) {
         var redelivery = server.node().redelivery();
         if (redelivery == null || request.isMute() || !redelivery.covers(call)) return call;
-        if (server.dismissal().dismissesWorkers()) {
-            connection.retire();
-            connection.endSilently();
-            request.accept(STOPPING);
-            return null;
-        }
+        if (dismisses(request)) return null;
         if (recipient == null) recipient = redelivery.newRecipient();
         var delivery = recipient.begin();
         if (delivery == null) {
-            request.accept(Redelivery.FULL);
-            return null;
+            redelivery.onOverLimit();
+            return call;
         }
-        running.put(request, delivery);
+        running.put(request, new RunningPop(delivery, PopDelivery::bytesOfPop));
         return delivery.keeping(call);
+    }
+
+    /// Returns the write for a program; null if this has answered the request.
+    @Nullable
+    Command begin(RespRequest request, PoppingProgram program) {
+        var redelivery = server.node().redelivery();
+        if (redelivery == null || request.isMute() || !redelivery.coversPrograms())
+            return program.asWrite(null);
+        boolean isPop = isPoppingProgram(request);
+        if (isPop && dismisses(request)) return null;
+        if (programRecipient == null) programRecipient = redelivery.newRecipient();
+        var delivery = programRecipient.begin();
+        if (delivery == null) {
+            if (isPop) redelivery.onOverLimit();
+            return program.asWrite(null);
+        }
+        // A long transaction is planned in several turns, and can outlast its connection.
+        if (connection.isOpen())
+            running.put(request, new RunningPop(delivery, program::keptBytesIn));
+        else
+            delivery.abandon();
+        return program.asWrite(delivery.id());
+    }
+
+    /// Closes the connection in place of a pop while the node stops.
+    private boolean dismisses(RespRequest pop) {
+        if (!server.dismissal().dismissesWorkers()) return false;
+        connection.retire();
+        connection.endSilently();
+        pop.accept(STOPPING);
+        return true;
     }
 
     /// Like [#begin(RespRequest, StoreCall)], for any command.
     Command.@Nullable Plain begin(RespRequest request, Command.Plain command) {
-        if (!KeepingPop.isPop(request.name())) return command;
+        if (!isPop(request)) return command;
         var part = RequestPart.of(command);
         var call = begin(request, Objects.requireNonNull(part.call()));
         if (call == null) return null;
@@ -81,10 +159,12 @@ final class ConnectionPops {
     /// Called before each reply is written.
     ///
     /// @param isSilent whether the connection drops its replies
-    /// @return whether it must drop this one, because the elements in it return to their list
+    /// @return whether it must drop this one, because the elements in it return to their queue
     boolean withholds(RespRequest request, boolean isSilent) {
-        var delivery = running.isEmpty() ? null : running.remove(request);
-        if (delivery == null || !delivery.answered(request.outcome())) return false;
+        if (running.isEmpty() || !(running.remove(request) instanceof RunningPop(var delivery, var bytes))
+                || !delivery.answered(request.outcome(), bytes))
+            return false;
+        if (request.hasEffectsInReply()) poppingProgram = identityOf(request);
         if (isSilent || isClientGone) {
             delivery.abandon();
             return true;
@@ -117,11 +197,12 @@ final class ConnectionPops {
     void onClientGone() {
         isClientGone = true;
         if (recipient != null) recipient.close();
+        if (programRecipient != null) programRecipient.close();
     }
 
     void onClosed() {
         onClientGone();
-        running.values().forEach(PopDelivery::abandon);
+        running.values().forEach(pop -> pop.delivery.abandon());
         running.clear();
         written.forEach(PopDelivery::abandon);
         written.clear();

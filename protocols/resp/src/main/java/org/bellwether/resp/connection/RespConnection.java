@@ -226,7 +226,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     private boolean mayStart(@Nullable RespRequest next) {
-        return !holdsReplies && !server.node().pause().holds(next)
+        return !holdsReplies && !server.node().pause().holds(next) && !pops.holds(next)
                 && !server.turnLimit().isReached() && !isClogged() && !writes.isHeld()
                 && (pending.isIdle() || !quota.isFull(writes.expectedBytes()));
     }

@@ -217,6 +217,12 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         write(command, isLong ? LONG_VALUE_TIMEOUT : timeout(), format);
     }
 
+    public void writeProgram(PoppingProgram program, ReplyFormat format) {
+        this.format = format;
+        var command = connection.pops().begin(this, program);
+        if (command != null) write(command, format);
+    }
+
     /// A request that has reserved memory is a large one.
     private Duration timeout() {
         return reservation == null ? TIMEOUT : LONG_VALUE_TIMEOUT;

@@ -7,22 +7,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.fields.PopId;
 import org.bellwether.frontend.Capability;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.Action;
+import org.bellwether.resp.connection.PoppingProgram;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.connection.WatchedKey;
+import org.jspecify.annotations.Nullable;
 
 /// A program on the node that its client has asked: one script, or the commands of an `EXEC` with scripts. It makes the code, and
 /// later writes the replies and does what had to wait for the commit.
-public final class ClientProgram {
+public final class ClientProgram implements PoppingProgram {
     private static final String UNREADABLE = "UNKNOWN this node cannot read the leader's reply;"
             + " the script may have run";
     private static final String NO_SCRIPT = " (a transaction runs as a script if it has an option"
@@ -33,6 +37,7 @@ public final class ClientProgram {
     private final Session session;
     private final KeyValueStore store;
     private final NodeScripts scripts;
+    private final List<WatchedKey> watches;
     private final List<ProgramCode.Call> calls = new ArrayList<>(1);
     /// The texts of `SCRIPT LOAD` earlier in the transaction, by their SHA-1.
     private Map<Bytes, Bytes> loadedTexts = Map.of();
@@ -43,8 +48,9 @@ public final class ClientProgram {
     private boolean hasScript;
     private final boolean runsAsWrite;
 
-    public ClientProgram(Session session, NodeScripts scripts) {
+    public ClientProgram(Session session, NodeScripts scripts, List<WatchedKey> watches) {
         this.session = session;
+        this.watches = watches;
         this.store = session.server().store();
         this.scripts = scripts;
         this.runsAsWrite = Capability.SCRIPTS_AS_WRITES.isIn(store);
@@ -97,15 +103,26 @@ public final class ClientProgram {
 
     /// Afterwards this keeps only the arguments that the replies need: a name, and a script or a
     /// channel. The heap may have no room for another copy of the others.
-    public Bytes encode(List<WatchedKey> watches) {
+    Bytes encode(@Nullable PopId id) {
         var options = new ProgramCode.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
                 session.tracking().isTrackingReads(), runsAsWrite);
         var user = session.server().security().nameOf(session.login());
-        var code = new ProgramCode(options, user, watches, calls).encode();
+        var code = new ProgramCode(options, user, watches, calls,
+                id == null ? null : Bytes.wrap(id.encode())).encode();
         calls.replaceAll(call -> new ProgramCode.Call(call.database(), call.arguments().head(2),
                 call.sha(), call.text()));
         return code;
+    }
+
+    @Override
+    public Command asWrite(@Nullable PopId id) {
+        return new Command.Program(encode(id));
+    }
+
+    @Override
+    public int keptBytesIn(Bytes output) {
+        return ProgramOutput.keptBytesIn(output);
     }
 
     /// Takes the result of the store.
@@ -117,6 +134,9 @@ public final class ClientProgram {
 
     private boolean accept(ProgramOutput output, ReplyWriter out) {
         switch (output) {
+            case ProgramOutput.Kept(var _, var inner) -> {
+                return accept(inner, out);
+            }
             case ProgramOutput.Timed(var time, var before, var after, var inner) -> {
                 if (inner instanceof ProgramOutput.Finished)
                     session.tracking().onOwnRevisions(before, after);

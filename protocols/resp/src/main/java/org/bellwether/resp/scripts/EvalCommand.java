@@ -74,14 +74,16 @@ record EvalCommand(NodeScripts scripts, Source source,
     public void start(RespRequest request) {
         // An unknown function is reported first, and only the runner knows all functions.
         if (source != Source.FUNCTION) keyCount(request.arguments());
-        var program = new ClientProgram(request.session(), scripts);
+        var program = new ClientProgram(request.session(), scripts, List.of());
         program.add(request);
-        var code = program.encode(List.of());
         var format = new ScriptReply(request, program);
         if (!request.onlyReads()) {
             request.keepArguments(FIRST_KEY);
-            request.write(new Command.Program(code), format);
-        } else if (mayBecomeWrite(request.session())) {
+            request.writeProgram(program, format);
+            return;
+        }
+        var code = program.encode(null);
+        if (mayBecomeWrite(request.session())) {
             request.setFormat(format);
             request.read(new Read.Program(code), (Outcome read) -> {
                 if (mustRepeatAsWrite(request, read))

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// Commands of one client that run as one program, with all that another node needs to run them. `docs/formats.md` has the
 /// encoding.
 ///
-/// @param user see [ClusterSecurity#nameOf]
-record ProgramCode(Options options, String user, List<WatchedKey> watches, List<Call> calls) {
+/// @param user  see [ClusterSecurity#nameOf]
+/// @param popId see [org.bellwether.api.Draft#keepRemoved]; needs version 7 of the rules
+record ProgramCode(Options options, String user, List<WatchedKey> watches, List<Call> calls,
+        @Nullable Bytes popId) {
     private static final int FORMAT = 1;
 
     /// The settings of the client and its port.
@@ -42,7 +44,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
     record Call(int database, Arguments arguments, Bytes sha, @Nullable Bytes text) {}
 
     Bytes encode() {
-        int size = 14 + user.length();
+        int size = 14 + user.length() + (popId == null ? 0 : 4 + popId.length());
         for (var call : calls) {
             size += 10 + 4 * call.arguments.count() + call.arguments.totalBytes()
                     + call.sha.length()
@@ -60,6 +62,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
             out.bytes(call.sha).bool(call.text != null);
             if (call.text != null) out.bytes(call.text);
         }
+        if (popId != null) out.bytes(popId);
         return Bytes.wrap(out.toBytes());
     }
 
@@ -74,7 +77,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
         var program = new ProgramCode(Options.of(in.u8()), in.text(),
                 in.list(13, "watched keys",
                         () -> new WatchedKey(in.u8(), ItemFields.readWatch(in))),
-                in.list(14, "commands", () -> readCall(in)));
+                in.list(14, "commands", () -> readCall(in)), in.isAtEnd() ? null : in.bytes());
         in.end("the program");
         return program;
     }

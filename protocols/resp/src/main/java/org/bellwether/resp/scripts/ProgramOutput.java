@@ -14,6 +14,7 @@ sealed interface ProgramOutput {
     int WATCH_FAILED = 2;
     int STOPPED = 3;
     int TIMED = 4;
+    int KEPT = 5;
 
     /// All commands have run.
     ///
@@ -32,6 +33,9 @@ sealed interface ProgramOutput {
     /// Another output, with the time that its program has run, and the store's revisions before and after it.
     record Timed(Duration time, Revision before, Revision after,
             ProgramOutput output) implements ProgramOutput {}
+
+    /// Another output, with the size of the elements in it that are kept for redelivery.
+    record Kept(int bytes, ProgramOutput output) implements ProgramOutput {}
 
     /// @param reply       in the client's protocol
     /// @param hasCompiled whether the command has a script without syntax errors
@@ -61,6 +65,7 @@ sealed interface ProgramOutput {
                     out.bytes(key);
                 out.i64(readAt.number());
             }
+            case Kept(int bytes, var output) -> output.write(out.u8(KEPT).i32(bytes));
             case WatchFailed() -> out.u8(WATCH_FAILED);
             case Stopped(var error) -> out.u8(STOPPED).text(error);
             case Timed(var time, var before, var after, var output) -> output.write(
@@ -74,12 +79,22 @@ sealed interface ProgramOutput {
         int format = in.u8();
         if (format != FORMAT) throw new IllegalArgumentException("an output of version " + format);
         int kind = in.u8();
-        var output = kind == TIMED
+        var output = kind == KEPT ? new Kept(in.i32(), readTimed(in.u8(), in)) : readTimed(kind, in);
+        in.end("the output");
+        return output;
+    }
+
+    private static ProgramOutput readTimed(int kind, FieldReader in) {
+        return kind == TIMED
                 ? new Timed(Duration.ofNanos(in.natural()), in.revision(), in.revision(),
                         read(in.u8(), in))
                 : read(kind, in);
-        in.end("the output");
-        return output;
+    }
+
+    /// Returns the [Kept#bytes] of a valid output, or 0. It copies no replies.
+    static int keptBytesIn(Bytes bytes) {
+        var in = new FieldReader(bytes.array());
+        return in.u8() == FORMAT && in.u8() == KEPT ? in.i32() : 0;
     }
 
     /// Whether a valid output is [Stopped], with or without its time. It copies no replies.

@@ -40,7 +40,10 @@ public final class ScriptRunner implements ProgramRunner {
                 : output;
         var run = new ProgramRun(host, program, code.length(), draft);
         try {
-            var output = withTime.apply(runAll(program, run)).encode();
+            var result = runAll(program, run);
+            int keptBytes = keepRemoved(program, result, draft);
+            var timed = withTime.apply(result);
+            var output = (keptBytes > 0 ? new ProgramOutput.Kept(keptBytes, timed) : timed).encode();
             if (output.length() > run.bytesMax())
                 throw ScriptStoppedException.output(run.bytesMax());
             return output;
@@ -48,6 +51,14 @@ public final class ScriptRunner implements ProgramRunner {
             draft.discard();
             return withTime.apply(new ProgramOutput.Stopped(stopped.reply())).encode();
         }
+    }
+
+    private static int keepRemoved(ProgramCode program, ProgramOutput result, Draft draft) {
+        if (!(result instanceof ProgramOutput.Finished finished)) return 0;
+        var replies = new ArrayList<Bytes>(finished.replies().size());
+        for (var each : finished.replies())
+            replies.add(each.reply());
+        return draft.keepRemoved(program.popId(), replies);
     }
 
     private ProgramOutput runAll(ProgramCode program, ProgramRun run) {

@@ -1,5 +1,7 @@
 package org.bellwether.node.redelivery;
 
+import java.util.function.ToIntFunction;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
@@ -31,16 +33,26 @@ public final class PopDelivery {
         return KeepingPop.of(pop, id);
     }
 
-    /// Takes the outcome of the call, and [abandons][#abandon] a pop without elements.
+    public PopId id() {
+        return id;
+    }
+
+    /// Returns the size of the reply to a pop command; 0 if it has no elements.
+    public static int bytesOfPop(Bytes reply) {
+        return reply.length() > EMPTY_REPLY_BYTES_MAX ? reply.length() : 0;
+    }
+
+    /// Takes the outcome of the write, and [abandons][#abandon] a pop without elements.
     ///
-    /// @param outcome null if the front end has answered by itself
+    /// @param outcome   null if the front end has answered by itself
+    /// @param keptBytes finds the size of the elements in the write's output
     /// @return whether there are elements to send
-    public boolean answered(@Nullable Outcome outcome) {
-        bytes = outcome instanceof Outcome.Applied(Result.Output(var reply), var _)
-                ? reply.length()
+    public boolean answered(@Nullable Outcome outcome, ToIntFunction<Bytes> keptBytes) {
+        bytes = outcome instanceof Outcome.Applied(Result.Output(var output), var _)
+                ? keptBytes.applyAsInt(output)
                 : 0;
-        if (bytes <= EMPTY_REPLY_BYTES_MAX) abandon();
-        return bytes > EMPTY_REPLY_BYTES_MAX;
+        if (bytes == 0) abandon();
+        return bytes > 0;
     }
 
     /// The socket has taken the whole reply, and the client had not closed it before.

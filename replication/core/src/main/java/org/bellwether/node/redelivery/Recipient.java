@@ -4,7 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// One connection that pops from lists with redelivery. Used on the loop only.
+/// One connection that pops from queues with redelivery. Used on the loop only.
 public final class Recipient {
     /// Sent and not decided; oldest first.
     final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
@@ -27,7 +27,7 @@ public final class Recipient {
 
     /// Begins a pop that redelivery [covers][Redelivery#covers].
     ///
-    /// @return null if the node has too many; see [Redelivery#FULL]
+    /// @return null if the node has too many, so that the pop must run without protection
     public @Nullable PopDelivery begin() {
         return owner.begin(this);
     }

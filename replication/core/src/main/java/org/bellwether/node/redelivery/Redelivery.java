@@ -9,34 +9,35 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
-import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.call.PopRelease;
+import org.bellwether.machine.call.QueueRole;
 import org.bellwether.machine.keyspace.KeptTotals;
 import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Follows the pops of this node's clients from lists with redelivery (ADR 32). Used on the loop only.
+/// Follows the pops of this node's clients from queues with redelivery (ADR 32). Used on the loop only.
 ///
 /// Redis's protocol has no acknowledgements. So a pop whose reply was sent is *confirmed* by the
 /// connection's next pop, or after 3 s. If a node has failed around that time, the pop is *in doubt*
 /// instead: it returns if the connection closes within 30 s. To return a pop, this class forgets it, as
 /// a crash does, and [OrphanSweep] finds it.
 public final class Redelivery {
-    /// The outcome of a pop for which [Recipient#begin] has no room.
-    public static final Outcome FULL = new Outcome.Overloaded(Outcome.Busy.FULL,
-            Limits.KEPT_POPS_MAX + " pops of this node's clients are not confirmed yet");
-
+    private static final Logger log = LoggerFactory.getLogger(Redelivery.class);
     private static final long CONFIRM_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long DOUBT_NANOS = Duration.ofSeconds(30).toNanos();
     /// Confirmations collect for this long, because they may need an entry of their own.
     private static final long BATCH_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int BATCHES_IN_FLIGHT_MAX = 8;
 
     private final RedeliveryParts parts;
@@ -50,15 +51,18 @@ public final class Redelivery {
     private final Deque<PopDelivery> toConfirm = new ArrayDeque<>();
     private QueuePrefixes queues = QueuePrefixes.NONE;
     private KeptTotals kept = KeptTotals.NONE;
+    private long keptBytesMax = Limits.KEPT_BYTES_MAX;
     private int batchesInFlight;
     private long lastBatchNanos;
     private long lastNumber;
     private long confirmed;
+    private long unprotected;
+    private long nextWarningNanos;
     private boolean isStopping;
 
     /// @param keptPops  in the whole cluster, like `keptBytes`
-    /// @param confirmed by this process, like `returned`
-    public record Figures(long keptPops, long keptBytes, long confirmed, long returned) {}
+    /// @param confirmed by this process, like `returned` and `unprotected`
+    public record Figures(long keptPops, long keptBytes, long confirmed, long returned, long unprotected) {}
 
     public Redelivery(RedeliveryParts parts) {
         this.parts = parts;
@@ -68,13 +72,40 @@ public final class Redelivery {
 
     // For front ends.
 
-    /// Whether the call is a pop that may take from a list with redelivery.
+    /// Whether the call is a pop that may take from a queue with redelivery.
     public boolean covers(StoreCall call) {
-        if (queues.isOff() || !KeepingPop.isPop(call.signature().redisName()))
+        if (queues.isOff()) return false;
+        var role = QueueRole.of(call.signature().redisName());
+        if (role != QueueRole.LIST_POP && !(role == QueueRole.MEMBER_POP && coversPrograms()))
             return false;
         for (var key : call.keys())
-            if (queues.cover(key)) return true;
+            if (covers(key)) return true;
         return false;
+    }
+
+    public boolean covers(Bytes key) {
+        return queues.cover(key);
+    }
+
+    /// Whether scripts, transactions and sorted sets have redelivery. Only the leader learns which
+    /// keys a script uses.
+    public boolean coversPrograms() {
+        return !queues.isOff() && parts.machine().version() >= RulesVersion.V7;
+    }
+
+    /// Whether a pop would run without protection now, because too many are not confirmed.
+    public boolean isFull() {
+        return known.size() >= Limits.KEPT_POPS_MAX || kept.bytes() >= keptBytesMax;
+    }
+
+    /// Counts a pop that runs without protection, because it exceeds a limit.
+    public void onOverLimit() {
+        unprotected++;
+        if (failures.nowNanos() < nextWarningNanos) return;
+        nextWarningNanos = failures.nowNanos() + WARNING_NANOS;
+        log.warn("a pop has exceeded a limit of redelivery, so a node failure could have lost"
+                + " its jobs ({} since the start). It was too large, or too many are unconfirmed:"
+                + " {} pops with {} bytes", unprotected, kept.pops(), kept.bytes());
     }
 
     public Recipient newRecipient() {
@@ -89,7 +120,7 @@ public final class Redelivery {
     }
 
     public Figures figures() {
-        return new Figures(kept.pops(), kept.bytes(), confirmed, sweep.returned());
+        return new Figures(kept.pops(), kept.bytes(), confirmed, sweep.returned(), unprotected);
     }
 
     @Nullable
@@ -102,7 +133,7 @@ public final class Redelivery {
     }
 
     boolean isHalfFull() {
-        return known.size() >= Limits.KEPT_POPS_MAX / 2;
+        return known.size() >= Limits.KEPT_POPS_MAX / 2 || kept.bytes() >= keptBytesMax / 2;
     }
 
     void sent(PopDelivery pop) {
@@ -150,7 +181,10 @@ public final class Redelivery {
     }
 
     public void start() {
-        parts.machine().followSettings(settings -> queues = QueuePrefixes.of(settings));
+        parts.machine().followSettings(settings -> {
+            queues = QueuePrefixes.of(settings);
+            keptBytesMax = KeptTotals.bytesMax(settings);
+        });
     }
 
     /// @param isLeaving whether the node is about to be removed, and cannot wait for its timers

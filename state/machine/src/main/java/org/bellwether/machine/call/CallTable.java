@@ -20,6 +20,8 @@ public interface CallTable {
     @Nullable
     CollectionTimer timerOf(ValueType type);
 
+    SortedSetLayout sortedSets();
+
     /// Returns how many entries of a stream are new to a group; -1 if there is no such group.
     long undeliveredEntries(CommandScope scope, Bytes key, Bytes group);
 

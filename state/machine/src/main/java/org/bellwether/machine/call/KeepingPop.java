@@ -12,14 +12,6 @@ import org.bellwether.request.RulesVersion;
 /// The signature of a pop that keeps its elements for redelivery. As a part of the call, the ID
 /// passes through forwards and the queues of blocking calls.
 public record KeepingPop(RedisSignature pop, PopId popId) implements RedisSignature, PopId.Carrier {
-    /// Whether the command takes elements from a list, and gives them only to its client.
-    public static boolean isPop(String redisName) {
-        return switch (redisName) {
-            case "blpop", "brpop", "blmpop", "lpop", "rpop", "lmpop" -> true;
-            default -> false;
-        };
-    }
-
     public static StoreCall of(StoreCall call, PopId id) {
         return new StoreCall(new KeepingPop(call.signature(), id), call.arguments(),
                 call.isResp3());

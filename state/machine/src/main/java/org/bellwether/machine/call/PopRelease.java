@@ -5,6 +5,7 @@ import java.util.Locale;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyUse;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
@@ -14,6 +15,7 @@ import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -22,19 +24,13 @@ import org.jspecify.annotations.Nullable;
 public enum PopRelease implements CallDefinition {
     /// Drops the elements, which have reached their clients.
     CONFIRM_POPS,
-    /// Puts the elements back, one pop after the other.
+    /// Puts the elements back, one pop after the other. Many members need several calls.
     RETURN_POPS;
 
     static @Nullable PopRelease named(String name) {
         for (var each : values())
             if (each.name().equals(name)) return each;
         return null;
-    }
-
-    /// Such a command changes no key.
-    public static boolean isConfirmation(Command command) {
-        return command instanceof Command.DefinedCall(var call)
-                && call.signature().equals(CONFIRM_POPS);
     }
 
     public Command.Plain of(List<PopId> ids) {
@@ -45,11 +41,15 @@ public enum PopRelease implements CallDefinition {
                 new StoreCall(this, List.of(Bytes.wrap(out.toBytes())), false));
     }
 
+    public static List<PopId> idsIn(StoreCall call) {
+        var in = new FieldReader(call.arguments().getFirst().array());
+        return in.list(PopId.BYTES, "pops", () -> PopId.read(in));
+    }
+
+    /// A release can need several scopes, so the leader's write performs it by itself.
     @Override
     public Result perform(StoreCall call, CommandScope scope) {
-        var in = new FieldReader(call.arguments().getFirst().array());
-        var ids = in.list(PopId.BYTES, "pops", () -> PopId.read(in));
-        return new Result.Amount(scope.releasePops(ids, this == RETURN_POPS));
+        throw new RefusalException(new Refusal.Malformed(redisName() + " must be a whole write"));
     }
 
     @Override

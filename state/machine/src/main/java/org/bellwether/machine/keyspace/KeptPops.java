@@ -2,105 +2,101 @@ package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyEvent;
-import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
-import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
-import org.bellwether.machine.tree.Block;
-import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
 /// The popped elements that may not have reached their clients (ADR 32). They are in one tree, by
 /// [PopId], because the loop cannot scan rows, and neighbouring pops then share a block.
 public final class KeptPops {
-    private final StagedBlocks blocks;
-    private final Tree tree;
-
-    /// The elements that a pop takes from a list.
-    ///
-    /// @param deadline of the list
-    /// @param elements beginning at that end
-    public record Taken(PopId id, Location key, long deadline, boolean isLeft,
-            List<byte[]> elements) {}
-
     /// A kept pop without its elements.
     ///
     /// @param poppedMillis see [org.bellwether.storage.Stamp#elapsedMillis]
     public record Summary(PopId id, long poppedMillis) {}
 
-    private record Header(long serial, long poppedMillis, boolean isLeft) {
-        static final int BYTES = 2 * Long.BYTES + 1;
+    private KeptPops() {}
 
-        static Header read(FieldReader in) {
-            return new Header(in.i64(), in.i64(), in.bool());
+    /// Keeps the elements of a pop, in place of any with the same ID.
+    public static void add(ChangedKeyspace keyspace, PopId id, List<TakenElements> taken) {
+        var parts = new ArrayList<StoredPop.Part>(taken.size());
+        for (var each : taken) {
+            if (each.elements().isEmpty()) continue;
+            parts.add(new StoredPop.Part(QueueRow.addPop(keyspace, each), each.origin(),
+                    each.elements()));
+        }
+        if (parts.isEmpty()) return;
+        var value = new StoredPop(keyspace.now().elapsedMillis(), parts).encode();
+        var kept = new HiddenTree(keyspace, RowKeys.KEPT_POPS);
+        var replaced = kept.tree.put(id.encode(), value);
+        kept.store(keyspace);
+        var catalog = keyspace.rows().editCatalog();
+        catalog.kept = catalog.kept.withPop(value.length);
+        if (replaced != null) onRemoved(keyspace, List.of(Map.entry(id, replaced)), false);
+        for (var part : parts) {
+            if (part.origin() == Origin.SORTED_SET)
+                new KeptMembers(keyspace, part.serial()).add(keyspace, id, part.elements());
         }
     }
 
-    private KeptPops(Keyspace keyspace) {
-        var root = keyspace.row(RowKeys.KEPT_POPS);
-        this.blocks = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
-        this.tree = blocks.tree(root == null ? Block.EMPTY : new Block(root.value().array()));
-    }
-
-    private void store(ChangedKeyspace keyspace) {
-        if (!tree.isChanged()) return;
-        blocks.commit(keyspace);
-        keyspace.rows().put(RowKeys.KEPT_POPS, tree.size() == 0
-                ? null
-                : ChangedRows.ownRow(Bytes.wrap(tree.root().array()), Versioned.NEVER));
-    }
-
-    /// Keeps the elements of a pop, in place of any with the same ID.
-    public static void add(ChangedKeyspace keyspace, Taken pop) {
-        var kept = new KeptPops(keyspace);
-        if (pop.elements.isEmpty()) return;
-        int bytes = Header.BYTES;
-        for (var element : pop.elements)
-            bytes += Integer.BYTES + element.length;
-        var out = new FieldWriter(bytes).i64(QueueRow.addPop(keyspace, pop.key, pop.deadline))
-                .i64(keyspace.now().elapsedMillis()).bool(pop.isLeft);
-        for (var element : pop.elements)
-            out.bytes(element);
-        var replaced = kept.tree.put(pop.id.encode(), out.toBytes());
-        kept.store(keyspace);
-        var catalog = keyspace.rows().editCatalog();
-        catalog.kept = catalog.kept.withPop(bytes);
-        if (replaced != null) onRemoved(keyspace, List.of(replaced), false);
+    /// Returns what a pop could still put back, with the present names of its queues. Empty arrays
+    /// stand for the elements of lists.
+    public static List<TakenElements> returnable(ChangedKeyspace keyspace, PopId id) {
+        var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
+        if (value == null) return List.of();
+        var found = new ArrayList<TakenElements>(1);
+        for (var part : StoredPop.partsIn(value, false)) {
+            var queue = QueueRow.withSerial(keyspace, part.serial());
+            var key = queue == null ? null : queue.locationIn(keyspace);
+            if (queue == null || key == null) continue;
+            var elements = part.origin() == Origin.SORTED_SET
+                    ? new KeptMembers(keyspace, part.serial()).remainingOf(id, part.elements())
+                    : part.elements();
+            if (!elements.isEmpty())
+                found.add(new TakenElements(key, queue.deadline(), part.origin(), elements));
+        }
+        return found;
     }
 
     /// Removes those of the pops that are kept.
     ///
-    /// @param returns whether their elements go back into their lists, at a revision for each pop
+    /// @param returns whether elements go back into their lists, at a revision for each part of a
+    ///                pop. Members return by ordinary mutations before this
     public static void release(ChangedKeyspace keyspace, List<PopId> ids, boolean returns) {
-        var kept = new KeptPops(keyspace);
-        var removed = new ArrayList<byte[]>(ids.size());
+        var kept = new HiddenTree(keyspace, RowKeys.KEPT_POPS);
+        var removed = new ArrayList<Map.Entry<PopId, byte[]>>(ids.size());
         for (var id : ids) {
             var pop = kept.tree.remove(id.encode());
-            if (pop != null) removed.add(pop);
+            if (pop != null) removed.add(Map.entry(id, pop));
         }
         kept.store(keyspace);
         onRemoved(keyspace, removed, returns);
     }
 
-    private static void onRemoved(ChangedKeyspace keyspace, List<byte[]> pops, boolean returns) {
-        var popsBySerial = new TreeMap<Long, Integer>();
+    private static void onRemoved(ChangedKeyspace keyspace, List<Map.Entry<PopId, byte[]>> pops,
+            boolean returns) {
+        if (pops.isEmpty()) return;
+        var partsBySerial = new TreeMap<Long, Integer>();
         long bytes = 0;
         for (var pop : pops) {
-            var in = new FieldReader(pop);
-            var header = Header.read(in);
-            var queue = returns ? QueueRow.withSerial(keyspace, header.serial) : null;
-            if (queue != null) pushBack(keyspace, queue, header.isLeft, in);
-            popsBySerial.merge(header.serial, 1, Integer::sum);
-            bytes += pop.length;
+            for (var part : StoredPop.partsIn(pop.getValue(), returns)) {
+                if (part.origin() == Origin.SORTED_SET) {
+                    new KeptMembers(keyspace, part.serial()).remove(keyspace, pop.getKey(),
+                            part.elements());
+                } else if (returns) {
+                    pushBack(keyspace, part);
+                }
+                partsBySerial.merge(part.serial(), 1, Integer::sum);
+            }
+            bytes += pop.getValue().length;
         }
-        if (pops.isEmpty()) return;
-        popsBySerial.forEach((serial, count) -> {
+        partsBySerial.forEach((serial, count) -> {
             var queue = QueueRow.withSerial(keyspace, serial);
             if (queue != null) queue.countPops(keyspace, -count);
         });
@@ -108,11 +104,11 @@ public final class KeptPops {
         catalog.kept = catalog.kept.without(pops.size(), bytes);
     }
 
-    private static void pushBack(ChangedKeyspace keyspace, QueueRow queue, boolean isLeft,
-            FieldReader elements) {
-        int database = keyspace.catalog().databaseOf(queue.rowKey());
-        if (database == Catalog.NO_DATABASE || keyspace.isPast(queue.deadline())) return;
-        var key = keyspace.catalog().keyOf(queue.rowKey());
+    private static void pushBack(ChangedKeyspace keyspace, StoredPop.Part part) {
+        var queue = QueueRow.withSerial(keyspace, part.serial());
+        if (queue == null || !(queue.locationIn(keyspace) instanceof Location(int database, var key)))
+            return;
+        boolean isLeft = part.origin() == Origin.LEFT_END;
         // A write of another type has removed the queue's row, so only wrong tables have one here.
         var row = keyspace.stored(database, key);
         if (row != null && !CollectionRow.isIn(row)) return;
@@ -122,8 +118,8 @@ public final class KeptPops {
         if (before.type() != ValueType.LIST) return;
         var blocks = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
         var list = blocks.tree(before.root());
-        for (long fromEnd = 0; !elements.isAtEnd(); fromEnd++)
-            list.insert(isLeft ? fromEnd : list.size() - fromEnd, elements.bytes().array());
+        for (int fromEnd = 0; fromEnd < part.elements().size(); fromEnd++)
+            list.insert(isLeft ? fromEnd : list.size() - fromEnd, part.elements().get(fromEnd));
         blocks.commit(keyspace);
         keyspace.write(database, key, new RowValue(before.with(list).encode(), true),
                 queue.deadline());
@@ -138,7 +134,7 @@ public final class KeptPops {
     /// @param bytesMax for their elements; a larger pop is listed alone
     public static List<Summary> page(Keyspace keyspace, @Nullable PopId below, int popsMax,
             long bytesMax) {
-        var tree = new KeptPops(keyspace).tree;
+        var tree = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree;
         var page = new ArrayList<Summary>();
         long bytes = 0;
         var cursor = tree.at((below == null ? tree.size() : tree.rank(below.encode())) - 1);
@@ -147,7 +143,7 @@ public final class KeptPops {
             bytes += pop.length;
             if (bytes > bytesMax && !page.isEmpty()) break;
             page.add(new Summary(PopId.read(new FieldReader(cursor.key())),
-                    Header.read(new FieldReader(pop)).poppedMillis));
+                    StoredPop.poppedMillisIn(pop)));
         }
         return page;
     }

@@ -2,6 +2,9 @@ package org.bellwether.machine.keyspace;
 
 import java.util.Arrays;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 
@@ -13,6 +16,18 @@ import org.bellwether.fields.FieldWriter;
 ///                   other keys a lookup
 public record KeptTotals(long pops, long bytes, long lastSerial, long filter) {
     public static final KeptTotals NONE = new KeptTotals(0, 0, 0, 0);
+
+    /// Returns the size from which no further pop is kept. Kept pops count towards `maxmemory`.
+    public static long bytesMax(Settings settings) {
+        long maxmemory = settings.number(Setting.MAXMEMORY);
+        return maxmemory == 0
+                ? Limits.KEPT_BYTES_MAX
+                : Math.clamp(maxmemory / 4, Limits.KEPT_POP_BYTES_MAX, Limits.KEPT_BYTES_MAX);
+    }
+
+    public boolean hasRoom(Settings settings) {
+        return bytes < Limits.KEPT_POP_BYTES_MAX || bytes < bytesMax(settings);
+    }
 
     static KeptTotals read(FieldReader in) {
         return new KeptTotals(in.i64(), in.i64(), in.i64(), in.i64());

@@ -8,43 +8,55 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.jspecify.annotations.Nullable;
 
-/// Ties [KeptPops] to their list. It outlives the list's key, which goes with the last element.
+/// Ties [KeptPops] to their queue, a list or a sorted set. It outlives the queue's key, which goes
+/// with the last element.
 ///
-/// Pops name only the serial number, and a second row leads from there to the key. So a list is
+/// Pops name only the serial number, and a second row leads from there to the key. So a queue is
 /// renamed or deleted in constant time: a pop whose number leads nowhere is dropped in place of its
 /// return.
 ///
-/// @param rowKey   of the list
-/// @param deadline the last that the list has had
-public record QueueRow(Bytes rowKey, long serial, long deadline, long pops) {
+/// @param rowKey   of the queue
+/// @param deadline the last that the queue has had
+public record QueueRow(Bytes rowKey, long serial, long deadline, long pops, ValueType type) {
     private static @Nullable QueueRow of(Keyspace keyspace, Bytes rowKey) {
         if (!keyspace.catalog().kept.mayHaveQueue(rowKey)) return null;
         var row = keyspace.row(RowKeys.ofQueue(rowKey));
         if (row == null) return null;
         var in = new FieldReader(row.value().array());
-        return new QueueRow(rowKey, in.i64(), in.i64(), in.i64());
+        return new QueueRow(rowKey, in.i64(), in.i64(), in.i64(),
+                in.isAtEnd() ? ValueType.LIST : ValueType.ZSET);
     }
 
-    private static @Nullable QueueRow of(Keyspace keyspace, Location key) {
-        return keyspace.catalog().kept.pops() == 0 ? null : of(keyspace, rowKey(keyspace, key));
+    static @Nullable QueueRow of(Keyspace keyspace, Location key) {
+        return keyspace.catalog().kept.filter() == 0 ? null : of(keyspace, rowKey(keyspace, key));
     }
 
     private static Bytes rowKey(Keyspace keyspace, Location key) {
         return keyspace.catalog().rowKey(key.database(), key.key());
     }
 
-    /// Returns null if the list was deleted.
+    /// Returns null if the queue was deleted.
     static @Nullable QueueRow withSerial(Keyspace keyspace, long serial) {
         var name = keyspace.row(RowKeys.ofQueueName(serial));
         return name == null ? null : of(keyspace, name.value());
     }
 
-    /// Counts a new pop of a list, and returns the list's serial number.
-    static long addPop(ChangedKeyspace keyspace, Location key, long deadline) {
+    /// Returns null if the queue has expired, or its database was flushed.
+    @Nullable
+    Location locationIn(Keyspace keyspace) {
+        int database = keyspace.catalog().databaseOf(rowKey);
+        return database == Catalog.NO_DATABASE || keyspace.isPast(deadline)
+                ? null
+                : new Location(database, keyspace.catalog().keyOf(rowKey));
+    }
+
+    /// Counts a new pop of a queue, and returns the queue's serial number.
+    static long addPop(ChangedKeyspace keyspace, TakenElements taken) {
+        var key = taken.key();
         var queue = of(keyspace, key);
         if (queue == null) {
             queue = new QueueRow(rowKey(keyspace, key), keyspace.catalog().kept.lastSerial() + 1,
-                    deadline, 0);
+                    taken.deadline(), 0, taken.origin().type());
             queue.storeName(keyspace);
         }
         queue.countPops(keyspace, 1);
@@ -53,7 +65,7 @@ public record QueueRow(Bytes rowKey, long serial, long deadline, long pops) {
 
     void countPops(ChangedKeyspace keyspace, long added) {
         if (pops + added > 0) {
-            new QueueRow(rowKey, serial, deadline, pops + added).store(keyspace);
+            new QueueRow(rowKey, serial, deadline, pops + added, type).store(keyspace);
         } else {
             remove(keyspace);
         }
@@ -71,7 +83,7 @@ public record QueueRow(Bytes rowKey, long serial, long deadline, long pops) {
         var queue = of(keyspace, from);
         if (queue == null) return;
         queue.remove(keyspace);
-        var moved = new QueueRow(rowKey(keyspace, to), queue.serial, queue.deadline, queue.pops);
+        var moved = new QueueRow(rowKey(keyspace, to), queue.serial, queue.deadline, queue.pops, queue.type);
         moved.storeName(keyspace);
         moved.store(keyspace);
     }
@@ -81,16 +93,16 @@ public record QueueRow(Bytes rowKey, long serial, long deadline, long pops) {
         var queue = of(keyspace, rowKey);
         if (queue == null) return;
         if (keyspace.isPast(queue.deadline) || keyspace.isPast(deadline) || !value.isCollection()
-                || CollectionRow.decode(value.bytes()).type() != ValueType.LIST) {
+                || CollectionRow.decode(value.bytes()).type() != queue.type) {
             queue.remove(keyspace);
         } else if (deadline != queue.deadline) {
-            new QueueRow(rowKey, queue.serial, deadline, queue.pops).store(keyspace);
+            new QueueRow(rowKey, queue.serial, deadline, queue.pops, queue.type).store(keyspace);
         }
     }
 
     private void store(ChangedKeyspace keyspace) {
-        keyspace.rows().putOwn(RowKeys.ofQueue(rowKey),
-                new FieldWriter(3 * Long.BYTES).i64(serial).i64(deadline).i64(pops));
+        var out = new FieldWriter(3 * Long.BYTES + 1).i64(serial).i64(deadline).i64(pops);
+        keyspace.rows().putOwn(RowKeys.ofQueue(rowKey), type == ValueType.LIST ? out : out.u8(1));
     }
 
     private void storeName(ChangedKeyspace keyspace) {

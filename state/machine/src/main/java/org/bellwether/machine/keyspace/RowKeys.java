@@ -43,6 +43,7 @@ public final class RowKeys {
     static final Bytes HISTORIES = Bytes.wrap(begin(HISTORY_STATE, 0).array());
     static final Bytes HISTORY_ROUTES = Bytes.wrap(begin(HISTORY_STATE, 1).put((byte) 'r').array());
     static final Bytes KEPT_POPS = Bytes.wrap(begin((byte) 'j', 0).array());
+    static final Bytes KEPT_MEMBERS = Bytes.wrap(begin((byte) 'j', 1).put((byte) 'm').array());
     /// The rows of keys begin with this, unless they are their own row keys.
     static final Bytes KEYS = Bytes.wrap(begin(KEY, 0).array());
     /// The smallest row key after all that begin with [#PREFIX].

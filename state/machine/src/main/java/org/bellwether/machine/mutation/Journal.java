@@ -7,6 +7,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.machine.keyspace.RouteKind;
 import org.bellwether.machine.keyspace.SettingsFields;
+import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.WorkLimitException;
@@ -163,6 +164,15 @@ public final class Journal {
                     out.bytes(id.encode());
                 out.u8(returns ? 1 : 0);
             }
+            case Mutation.KeepElements(var id, var taken) -> {
+                out.u8(MutationCodes.KEEP_ELEMENTS).bytes(id.encode()).number(taken.size());
+                taken.forEach(each -> write(each, out));
+            }
+            case Mutation.CancelMembers(var _, var digests) -> {
+                out.u8(MutationCodes.CANCEL_MEMBERS).number(digests.size());
+                digests.forEach(out::bytes);
+            }
+            case Mutation.Drain _ -> out.u8(MutationCodes.DRAIN);
             case Mutation.Publish(var channel, var message) ->
                 out.u8(MutationCodes.PUBLISH).bytes(channel).bytes(message);
             case Mutation.EditScripts(boolean appends, var content) ->
@@ -230,6 +240,13 @@ public final class Journal {
 
     private static void write(Location key, PieceWriter to) {
         to.u8(key.database()).bytes(key.key());
+    }
+
+    private static void write(TakenElements taken, PieceWriter to) {
+        write(taken.key(), to);
+        to.number(taken.deadline()).u8(TakenElements.Origin.CODES.indexOf(taken.origin()))
+                .number(taken.elements().size());
+        taken.elements().forEach(to::bytes);
     }
 
     private static void write(Element element, PieceWriter to) {

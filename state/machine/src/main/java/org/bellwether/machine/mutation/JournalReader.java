@@ -16,6 +16,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.machine.keyspace.RouteKind;
 import org.bellwether.machine.keyspace.SettingsFields;
+import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,9 @@ public final class JournalReader {
             case MutationCodes.PUBLISH -> new Mutation.Publish(in.bytes(), in.bytes());
             case MutationCodes.EDIT_SCRIPTS -> new Mutation.EditScripts(bool(), in.bytes());
             case MutationCodes.RELEASE_POPS -> new Mutation.ReleasePops(list(this::popId), bool());
+            case MutationCodes.KEEP_ELEMENTS -> new Mutation.KeepElements(popId(), list(this::taken));
+            case MutationCodes.CANCEL_MEMBERS -> new Mutation.CancelMembers(key(), list(in::bytes));
+            case MutationCodes.DRAIN -> new Mutation.Drain(key());
             default -> staged(code);
         };
     }
@@ -171,6 +175,11 @@ public final class JournalReader {
 
     private Element element() {
         return new Element(in.array(), in.array());
+    }
+
+    private TakenElements taken() {
+        return new TakenElements(location(), in.number(), oneOf(TakenElements.Origin.CODES),
+                list(in::array));
     }
 
     private PopId popId() {

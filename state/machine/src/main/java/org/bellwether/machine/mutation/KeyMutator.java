@@ -11,6 +11,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.KeptMembers;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.LongStrings;
@@ -114,6 +115,12 @@ public final class KeyMutator {
                 KeptPops.release(keyspace, ids, returns);
                 return false;
             }
+            case Mutation.KeepElements(var id, var taken) -> KeptPops.add(keyspace, id, taken);
+            case Mutation.CancelMembers(var key, var digests) ->
+                KeptMembers.cancel(keyspace, key, digests);
+            case Mutation.Drain(var key) -> {
+                return drain(key, Kind.DELETED);
+            }
             case Mutation.Clear _ -> {
                 keyspace.clear();
                 return false;
@@ -160,19 +167,24 @@ public final class KeyMutator {
     }
 
     private boolean delete(Location key, Kind kind) {
+        QueueRow.discard(keyspace, key);
+        return drain(key, kind);
+    }
+
+    private boolean drain(Location key, Kind kind) {
         boolean existed = remove(key);
         if (existed) notifier.add(kind, key, next(), null);
         return existed;
     }
 
     private boolean evict(Location key) {
+        QueueRow.discard(keyspace, key);
         boolean existed = remove(key);
         if (existed) notifier.evicted(key, next());
         return existed;
     }
 
     private boolean remove(Location key) {
-        QueueRow.discard(keyspace, key);
         keyspace.release(stored(key));
         return keyspace.unlink(key.database(), key.key());
     }

@@ -18,6 +18,7 @@ import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.machine.keyspace.RouteKind;
 import org.bellwether.machine.keyspace.ScriptPages;
+import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
 
@@ -142,6 +143,15 @@ public sealed interface Mutation {
 
     /// See [KeptPops#release].
     record ReleasePops(List<PopId> ids, boolean returns) implements Direct {}
+
+    /// Adds removed elements to the [KeptPops]. It needs version 7, as the next two do.
+    record KeepElements(PopId id, List<TakenElements> taken) implements Direct {}
+
+    /// See [KeptMembers#cancel].
+    record CancelMembers(Location key, List<Bytes> digests) implements Direct, OfKey {}
+
+    /// Like [Delete], but the elements of earlier pops can still return to the key.
+    record Drain(Location key) implements Direct, OfKey {}
 
     // Collections as a whole.
 

@@ -54,6 +54,9 @@ final class MutationCodes {
     static final int ROUTE_HISTORY = 44;
     static final int REMOVE_EXPIRED = 45;
     static final int SHARE_REVISION = 46;
+    static final int KEEP_ELEMENTS = 47;
+    static final int CANCEL_MEMBERS = 48;
+    static final int DRAIN = 50;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

@@ -81,29 +81,33 @@ public class CommandScope {
         applyAtOnce(new Mutation.Swap(one, other));
     }
 
+    /// Must be called before the command uses a key.
+    public final void reportTakesTo(@Nullable TakeListener listener) {
+        staged.takes = listener;
+    }
+
+    /// See [TakeListener#onDelivery].
+    public final void onDelivery(Bytes key, long entries) {
+        if (staged.takes != null && entries > 0)
+            staged.takes.onDelivery(new ChangedKeyspace.Location(setting.database, key), entries);
+    }
+
     /// Lets [#keepPop] keep elements.
     public final void keepPopsAs(PopId id) {
         staged.popId = id;
     }
 
-    /// Whether the command has the ID of a pop, and this list has redelivery.
+    /// Whether the command has the ID of a pop, this list has redelivery, and there is room.
     public final boolean keepsPopsOf(Bytes key) {
-        return staged.popId != null && staged.keyspace.catalog().queues().cover(key);
+        var catalog = staged.keyspace.catalog();
+        return staged.popId != null && catalog.queues().cover(key)
+                && catalog.kept().hasRoom(catalog.settings());
     }
 
     /// Keeps the elements that the command removes from an end of a list next; see [#keepsPopsOf].
     public final void keepPop(Bytes key, boolean isLeft, List<byte[]> elements) {
         staged.keep(new Mutation.KeepPop(new ChangedKeyspace.Location(setting.database, key),
                 Objects.requireNonNull(staged.popId), isLeft, elements.size()), elements);
-    }
-
-    /// Confirms or returns kept pops, like [#flush].
-    ///
-    /// @return the number of pops that have returned
-    public final long releasePops(List<PopId> ids, boolean returns) {
-        long before = staged.keyspace.revision().number();
-        applyAtOnce(new Mutation.ReleasePops(ids, returns));
-        return staged.keyspace.revision().number() - before;
     }
 
     private void applyAtOnce(Mutation.Direct mutation) {

@@ -152,6 +152,11 @@ public final class StagedDatabase {
         slot.isChanged = true;
     }
 
+    /// Like [#setExpiry], with a deadline that a key has had.
+    public void restoreDeadline(Bytes key, long deadline) {
+        slot(key).deadline = deadline;
+    }
+
     /// Moves an existing key with its expiry time to another database. It takes constant time.
     public void move(Bytes key, StagedDatabase target) {
         var source = slot(key);

@@ -20,6 +20,8 @@ import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.QueueRow;
 import org.bellwether.machine.keyspace.StagedBlocks;
+import org.bellwether.machine.keyspace.TakenElements;
+import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.Mutation;
@@ -34,6 +36,9 @@ final class StagedKeys {
     /// See [CommandScope#keepPopsAs].
     @Nullable
     PopId popId;
+    /// See [CommandScope#reportTakesTo].
+    @Nullable
+    TakeListener takes;
     /// Finding a key's row, and the objects for it.
     private static final int KEY_STEPS = 40;
     /// A slot with its entry in the map, its key, its row and its tree.
@@ -46,7 +51,7 @@ final class StagedKeys {
     private final @Nullable Journal journal;
     private final Map<Location, Slot> slots = new LinkedHashMap<>(2);
     private final List<KeyEvent> events = new ArrayList<>(2);
-    private KeptPops.@Nullable Taken taken;
+    private Mutation.@Nullable KeepElements kept;
     /// A command asks for the same key several times in a row.
     private @Nullable Slot lastSlot;
 
@@ -138,7 +143,7 @@ final class StagedKeys {
         slot.collection = collection;
         if (collection == null) return;
         collection.owner = slot.key;
-        if (journal != null) collection.recordIn(journal);
+        if (journal != null) collection.recordIn(journal, takes);
     }
 
     void record(Mutation mutation) {
@@ -148,8 +153,9 @@ final class StagedKeys {
     /// Lets the commit keep elements that are still in their list.
     void keep(Mutation.KeepPop pop, List<byte[]> elements) {
         record(pop);
-        taken = new KeptPops.Taken(pop.id(), pop.key(),
-                slot(pop.key().database(), pop.key().key()).deadline, pop.isLeft(), elements);
+        kept = new Mutation.KeepElements(pop.id(), List.of(new TakenElements(pop.key(),
+                slot(pop.key().database(), pop.key().key()).deadline,
+                pop.isLeft() ? Origin.LEFT_END : Origin.RIGHT_END, elements)));
     }
 
     /// Lets a slot be committed after all others so far.
@@ -190,13 +196,13 @@ final class StagedKeys {
         }
         if (!isChanged) return;
         if (to.catalog().kept().pops() > 0) updateQueues(to);
-        if (taken != null) KeptPops.add(to, taken);
+        if (kept != null) KeptPops.add(to, kept.id(), kept.taken());
         for (var event : events)
             to.notifier().addEvent(event);
         to.advance();
     }
 
-    /// Only the events tell a list that was replaced or moved from one that was emptied or changed.
+    /// Only the events tell a queue that was replaced or moved from one that was emptied or changed.
     private void updateQueues(ChangedKeyspace to) {
         Location previous = null;
         for (var event : events) {
@@ -204,7 +210,7 @@ final class StagedKeys {
             var name = event.name();
             if (name.equals("move_to") && previous != null) {
                 QueueRow.move(to, previous, key);
-            } else if (REPLACING_EVENTS.contains(name) || name.equals("sortstore")
+            } else if (REPLACING_EVENTS.contains(name) || name.endsWith("store")
                     || name.equals("del") && !key.equals(previous)) {
                 QueueRow.discard(to, key);
             }

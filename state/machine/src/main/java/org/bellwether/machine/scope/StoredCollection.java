@@ -43,8 +43,8 @@ public final class StoredCollection {
     }
 
     /// Adds all later changes of the tree to a journal.
-    void recordIn(Journal journal) {
-        tree.setListener(new Recorder(journal));
+    void recordIn(Journal journal, @Nullable TakeListener takes) {
+        tree.setListener(new Recorder(journal, takes));
     }
 
     public ValueType type() {
@@ -118,9 +118,11 @@ public final class StoredCollection {
 
     private final class Recorder implements TreeListener {
         private final Journal journal;
+        private final @Nullable TakeListener takes;
 
-        Recorder(Journal journal) {
+        Recorder(Journal journal, @Nullable TakeListener takes) {
             this.journal = journal;
+            this.takes = takes;
         }
 
         private Location key() {
@@ -150,6 +152,7 @@ public final class StoredCollection {
 
         @Override
         public void removeRange(long from, long to) {
+            if (takes != null) takes.beforeRemoval(key(), StoredCollection.this, from, to);
             journal.add(new Mutation.RemoveRange(key(), type, from, to));
         }
 

@@ -10,12 +10,13 @@ public record Take(Location key, ValueType type, long elements, Fate fate) {
     public enum Fate {
         /// They are kept for redelivery.
         KEPT,
-        /// The reply has their only copy.
+        /// The reply has their only copy: the queue lacks redelivery, or the write has also changed
+        /// something else.
         UNKEPT,
         /// Like [#UNKEPT], although the queue has redelivery: they exceed one of its limits.
         OVER_LIMIT,
-        /// The same write has changed something else, so the library keeps its own record. Examples
-        /// are `LMOVE`, `XREADGROUP` and BullMQ's scripts.
+        /// The same write has added to another collection, so the library keeps its own record.
+        /// Examples are `LMOVE`, `XREADGROUP` and BullMQ's scripts.
         RECORDED,
         /// The write was no worker's: redelivery has put the elements back.
         RETURNED

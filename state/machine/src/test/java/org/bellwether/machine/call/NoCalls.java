@@ -20,6 +20,11 @@ public enum NoCalls implements CallTable {
     }
 
     @Override
+    public SortedSetLayout sortedSets() {
+        throw new UnsupportedOperationException("there are no sorted sets without calls");
+    }
+
+    @Override
     public long undeliveredEntries(CommandScope scope, Bytes key, Bytes group) {
         throw new IllegalStateException("no call can wait for a stream");
     }

@@ -3,9 +3,9 @@ package org.bellwether.redis.list;
 import java.util.ArrayList;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Tree;
-import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.redis.collection.BlockingTimeout;
 import org.bellwether.redis.collection.MultiPop;
 import org.bellwether.redis.command.Invocation;
@@ -14,9 +14,6 @@ import org.bellwether.redis.toolkit.CommandError;
 /// The commands that take elements from an end of a list. The blocking ones write no reply if
 /// they find none.
 final class ListPops {
-    /// See [Limits#KEPT_POP_BYTES_MAX].
-    private static final int KEPT_ELEMENT_BYTES = 32;
-
     private ListPops() {}
 
     /// `LPOP` and `RPOP`.
@@ -81,12 +78,9 @@ final class ListPops {
             end.advance(cursor);
             if (kept == null) continue;
             kept.add(element);
-            keptBytes += KEPT_ELEMENT_BYTES + element.length;
+            keptBytes += TakenElements.OVERHEAD_BYTES + element.length;
             // A single write must be able to return them.
-            if (i > 0 && keptBytes > Limits.KEPT_POP_BYTES_MAX) {
-                throw new WorkLimitException("pop with redelivery", keptBytes,
-                        Limits.KEPT_POP_BYTES_MAX, "bytes");
-            }
+            if (i > 0 && keptBytes > Limits.KEPT_POP_BYTES_MAX) kept = null;
         }
         if (kept != null) call.keepPop(key, end == ListEnd.LEFT, kept);
         end.remove(list, count);

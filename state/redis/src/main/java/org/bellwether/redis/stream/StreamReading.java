@@ -250,6 +250,7 @@ final class StreamReading {
             if (needsAcknowledgement)
                 group.deliver(new Delivery(id, consumer.number(), call.nowMillis(), 1));
         }
+        call.onDelivery(call.key(source.keyAt), count);
         call.reply().insertArray(mark, count);
         group.save();
         hasDelivered = true;

@@ -1,0 +1,316 @@
+package org.bellwether.machine;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.StoreCall;
+import org.bellwether.api.StoreRequest;
+import org.bellwether.fields.PopId;
+import org.bellwether.machine.call.KeepingPop;
+import org.bellwether.machine.call.QueueRole;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.KeptMembers;
+import org.bellwether.machine.keyspace.TakenElements;
+import org.bellwether.machine.keyspace.TakenElements.Origin;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.scope.StoredCollection;
+import org.bellwether.machine.scope.Take;
+import org.bellwether.machine.scope.TakeListener;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.Work;
+import org.bellwether.request.RequestPart;
+import org.bellwether.request.RulesVersion;
+import org.jspecify.annotations.Nullable;
+
+/// Follows the commands of one write, finds what they take from queues, and keeps the elements whose
+/// only copy is the reply (ADR 32).
+///
+/// A reply can have an element only if the write has popped it, or has read its queue before the
+/// removal. Such elements are copied until the write changes anything else. So the scripts of rate
+/// limiters, and of libraries that record their jobs, pay next to nothing.
+final class WriteTakes implements TakeListener {
+    /// A write that uses more collections is no worker's.
+    private static final int KEYS_MAX = 4096;
+    private static final int ELEMENT_STEPS = 50;
+
+    private final CommandExecutor execution;
+    private final ChangedKeyspace keyspace;
+    private final Work work;
+    private final Map<Location, UsedQueue> queues = new LinkedHashMap<>(4);
+    private List<Take> takes = List.of();
+    /// The running command; null unless it is a call.
+    private @Nullable StoreCall call;
+    private int database;
+    private QueueRole role = QueueRole.NONE;
+    /// Whether the client has sent one command, whose reply has all that it pops.
+    private boolean isSingle;
+    private long keptPopsBefore;
+    private boolean hasOtherChange;
+    /// Whether the write has added to a collection, where a library can record its job.
+    private boolean hasRecord;
+    private long copiedBytes;
+
+    private static final class UsedQueue {
+        final Map<Origin, TakenElements> copies = new EnumMap<>(Origin.class);
+        /// Null until the write removes an element.
+        @Nullable
+        ValueType type;
+        /// The number of removed elements that the reply can have.
+        long taken;
+        boolean isRead;
+        boolean hasGrown;
+    }
+
+    WriteTakes(CommandExecutor execution, Work work) {
+        this.execution = execution;
+        this.keyspace = execution.keyspace();
+        this.work = work;
+    }
+
+    /// Returns the takes of a write that has ended.
+    List<Take> takes() {
+        return takes;
+    }
+
+    // The commands.
+
+    void onRead(Read.Plain read) {
+        begin(read instanceof Read.InDatabase(int other, var inner)
+                ? new RequestPart(other, inner)
+                : new RequestPart(0, read));
+        if (role == QueueRole.READ) queue(firstKey()).isRead = true;
+    }
+
+    /// @param isWholeWrite false for a step of a transaction or a program
+    Outcome perform(Command.Plain command, boolean isWholeWrite) {
+        var part = RequestPart.of(command);
+        begin(part);
+        if (isDeletion(part.request())) role = QueueRole.REMOVAL;
+        var id = call != null && call.signature() instanceof KeepingPop pop ? pop.popId() : null;
+        isSingle = isWholeWrite || id != null;
+        keptPopsBefore = keyspace.catalog().kept().pops();
+        long writes = keyspace.rowWrites();
+        long copied = copiedBytes;
+        var outcome = execution.perform(command);
+        if (outcome instanceof Outcome.Applied) {
+            if (keyspace.rowWrites() != writes) onChanged();
+            if (call != null && call.signature().redisName().equals("zrem")) cancelMembers(call);
+            if (isSingle) finish(id, List.of(), Long.MAX_VALUE);
+        } else if (copiedBytes != copied) {
+            hasOtherChange = true;
+        }
+        role = QueueRole.NONE;
+        return outcome;
+    }
+
+    /// Called for a change that is no command.
+    void onOtherChange() {
+        hasOtherChange = true;
+    }
+
+    private void begin(RequestPart part) {
+        database = part.database();
+        call = part.call();
+        role = call == null ? QueueRole.NONE : QueueRole.of(call.signature().redisName());
+    }
+
+    private static boolean isDeletion(StoreRequest request) {
+        return request instanceof Command.Delete || request instanceof Command.Batch(var commands)
+                && commands.stream().allMatch(Command.Delete.class::isInstance);
+    }
+
+    private Location firstKey() {
+        return new Location(database, Objects.requireNonNull(call).arguments().getFirst());
+    }
+
+    private UsedQueue queue(Location key) {
+        var queue = queues.get(key);
+        if (queue != null) return queue;
+        queue = new UsedQueue();
+        if (queues.size() < KEYS_MAX)
+            queues.put(key, queue);
+        else
+            hasOtherChange = true;
+        return queue;
+    }
+
+    private void onChanged() {
+        hasOtherChange |= !role.isPop() && role != QueueRole.REMOVAL;
+        hasRecord |= role == QueueRole.MOVE || role == QueueRole.ADDITION;
+        if (role == QueueRole.ADDITION && !isSingle) queue(firstKey()).hasGrown = true;
+    }
+
+    private void cancelMembers(StoreCall zrem) {
+        var digests = KeptMembers.among(keyspace, firstKey(),
+                zrem.arguments().subList(1, zrem.arguments().size()), work);
+        if (!digests.isEmpty())
+            execution.keys().apply(new Mutation.CancelMembers(firstKey(), digests));
+    }
+
+    // Their removals.
+
+    /// Returns the mutation that deletes a key. A worker can take all jobs with `LRANGE` and `DEL`,
+    /// which must not discard those that another worker has taken in the same way.
+    Mutation.Direct beforeDeletion(Location key) {
+        if (isSingle || hasOtherChange || role != QueueRole.REMOVAL) return new Mutation.Delete(key);
+        var queue = queues.get(key);
+        var keys = execution.calls().scope(keyspace, key.database(), new Work(Long.MAX_VALUE)).keys();
+        var type = keys.type(key.key());
+        if (queue == null || !queue.isRead || type != null && !isQueue(type)) {
+            hasOtherChange = type != null;
+            return new Mutation.Delete(key);
+        }
+        var collection = type == null ? null : keys.find(key.key(), type);
+        if (collection != null) beforeRemoval(key, collection, 0, collection.tree().size());
+        return mayKeep(key) ? new Mutation.Drain(key) : new Mutation.Delete(key);
+    }
+
+    @Override
+    public void beforeRemoval(Location key, StoredCollection collection, long from, long to) {
+        boolean isShown = role.isPop() || role == QueueRole.MOVE;
+        if (!isQueue(collection.type()) || !isShown && (role != QueueRole.REMOVAL || isSingle))
+            return;
+        var queue = queue(key);
+        queue.type = collection.type();
+        if (!isShown && !queue.isRead) return;
+        var tree = collection.tree();
+        boolean isList = collection.type() == ValueType.LIST;
+        long first = isList
+                ? from
+                : Math.max(from, execution.calls().sortedSets().firstMemberIn(tree));
+        if (first >= to) return;
+        queue.taken += to - first;
+        // A single pop of a list keeps its elements itself, without a copy in the log.
+        if (hasOtherChange || role == QueueRole.MOVE || isSingle && (isList || !mayKeep(key)))
+            return;
+        var origin = isList ? nearestEnd(from, tree.size() - to) : Origin.SORTED_SET;
+        copy(tree, first, to, queue.copies.computeIfAbsent(origin,
+                _ -> new TakenElements(key, deadlineOf(key), origin, new ArrayList<>(1))));
+    }
+
+    @Override
+    public void onDelivery(Location key, long entries) {
+        var queue = queue(key);
+        queue.type = ValueType.STREAM;
+        queue.taken += entries;
+    }
+
+    private static boolean isQueue(ValueType type) {
+        return type == ValueType.LIST || type == ValueType.ZSET;
+    }
+
+    private long deadlineOf(Location key) {
+        return Objects.requireNonNull(keyspace.stored(key.database(), key.key())).expires();
+    }
+
+    private Origin nearestEnd(long elementsBefore, long elementsAfter) {
+        boolean isRight = elementsBefore == elementsAfter
+                ? call != null && call.signature().redisName().endsWith("rpop")
+                : elementsBefore > elementsAfter;
+        return isRight ? Origin.RIGHT_END : Origin.LEFT_END;
+    }
+
+    private void copy(Tree tree, long from, long to, TakenElements into) {
+        boolean isReverse = into.origin() == Origin.RIGHT_END;
+        var cursor = tree.at(isReverse ? to - 1 : from);
+        for (long i = from; i < to && !hasOverflowed(); i++) {
+            var element = into.origin() == Origin.SORTED_SET
+                    ? execution.calls().sortedSets().memberAt(cursor)
+                    : cursor.value();
+            work.add(ELEMENT_STEPS);
+            copiedBytes += TakenElements.OVERHEAD_BYTES + element.length;
+            if (!hasOverflowed()) into.elements().add(element);
+            if (isReverse)
+                cursor.previous();
+            else
+                cursor.next();
+        }
+    }
+
+    private boolean hasOverflowed() {
+        return copiedBytes > Limits.KEPT_POP_BYTES_MAX;
+    }
+
+    // The end of the write.
+
+    /// Keeps the elements that the replies have, and lists the [#takes].
+    ///
+    /// @param id        null to keep none
+    /// @param roomBytes for further mutations of this write
+    /// @return an upper bound of the size of the elements that this has kept
+    int finish(@Nullable PopId id, List<Bytes> replies, long roomBytes) {
+        if (queues.isEmpty()) return 0;
+        queues.values().removeIf(queue -> queue.type == null);
+        boolean isComplete = isSingle || hasRecord ? !hasOverflowed() : retainShown(replies);
+        boolean keeps = id != null && !hasOtherChange;
+        boolean hasKept = id != null && keeps && isComplete && keep(id, roomBytes);
+        takes = new ArrayList<>(1);
+        queues.forEach((key, queue) -> {
+            if (queue.type != null && queue.taken > 0 && !queue.hasGrown)
+                takes.add(new Take(key, queue.type, queue.taken, fateOf(key, keeps)));
+        });
+        queues.clear();
+        return hasKept ? (int) Math.min(copiedBytes, Limits.KEPT_POP_BYTES_MAX) : 0;
+    }
+
+    /// Drops the copies that no reply has. A queue that is left without any is another change.
+    ///
+    /// @return false if the replies seem to have elements that were too large for a copy
+    private boolean retainShown(List<Bytes> replies) {
+        var copies = copies().toList();
+        var strings = new ReplyStrings(copies, replies, work);
+        for (var queue : queues.values())
+            queue.copies.replaceAll((_, removed) -> strings.claim(removed));
+        if (hasOverflowed() && count(copies()) == count(copies.stream())) return false;
+        for (var queue : queues.values()) {
+            queue.taken = count(queue.copies.values().stream());
+            hasOtherChange |= queue.taken == 0;
+        }
+        return true;
+    }
+
+    private boolean keep(PopId id, long roomBytes) {
+        if (copiedBytes == 0) return false;
+        var kept = copies().filter(each -> mayKeep(each.key())).toList();
+        var catalog = keyspace.catalog();
+        if (kept.isEmpty() || copiedBytes > roomBytes || !catalog.kept().hasRoom(catalog.settings())
+                || !KeptMembers.haveRoomFor(keyspace,
+                        count(kept.stream().filter(each -> each.origin() == Origin.SORTED_SET))))
+            return false;
+        // The kept rows have limits of their own, and must not make the client's write fail.
+        keyspace.limitChanges(Integer.MAX_VALUE, Long.MAX_VALUE);
+        return execution.keys().apply(new Mutation.KeepElements(id, kept));
+    }
+
+    private Take.Fate fateOf(Location key, boolean keeps) {
+        if (hasRecord) return Take.Fate.RECORDED;
+        if (!keeps || !keyspace.catalog().queues().cover(key.key())) return Take.Fate.UNKEPT;
+        return keyspace.catalog().kept().pops() > keptPopsBefore
+                ? Take.Fate.KEPT
+                : Take.Fate.OVER_LIMIT;
+    }
+
+    private boolean mayKeep(Location key) {
+        return keyspace.rulesVersion() >= RulesVersion.V7
+                && keyspace.catalog().queues().cover(key.key());
+    }
+
+    private Stream<TakenElements> copies() {
+        return queues.values().stream().flatMap(queue -> queue.copies.values().stream());
+    }
+
+    private static long count(Stream<TakenElements> parts) {
+        return parts.mapToLong(part -> part.elements().size()).sum();
+    }
+}

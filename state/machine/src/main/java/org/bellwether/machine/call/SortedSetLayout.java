@@ -1,0 +1,20 @@
+package org.bellwether.machine.call;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeCursor;
+
+/// Gives redelivery the members of sorted sets, in the form of [TakenElements#elements].
+public interface SortedSetLayout {
+    /// Returns the position from which the tree has one element for each member.
+    long firstMemberIn(Tree set);
+
+    byte[] memberAt(TreeCursor cursor);
+
+    /// Adds the members that the set lacks, and announces that.
+    ///
+    /// @return their number
+    long addMissing(CommandScope scope, Bytes key, List<byte[]> members);
+}

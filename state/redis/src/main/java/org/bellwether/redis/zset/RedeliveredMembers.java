@@ -1,0 +1,41 @@
+package org.bellwether.redis.zset;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.machine.call.SortedSetLayout;
+import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.machine.tree.Element;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeCursor;
+
+/// Converts between a [StoredSortedSet] and the members that redelivery keeps.
+public enum RedeliveredMembers implements SortedSetLayout {
+    LAYOUT;
+
+    @Override
+    public long firstMemberIn(Tree set) {
+        return set.rank(new byte[] {StoredSortedSet.BY_SCORE});
+    }
+
+    @Override
+    public byte[] memberAt(TreeCursor cursor) {
+        var scored = StoredSortedSet.memberIn(new Element(cursor.key(), cursor.value()));
+        return ByteBuffer.allocate(Double.BYTES + scored.member().length).putDouble(scored.score())
+                .put(scored.member()).array();
+    }
+
+    @Override
+    public long addMissing(CommandScope scope, Bytes key, List<byte[]> members) {
+        var set = StoredSortedSet.findOrCreate(scope, key);
+        long before = set.size();
+        for (var kept : members) {
+            var member = Arrays.copyOfRange(kept, Double.BYTES, kept.length);
+            if (Double.isNaN(set.score(member)))
+                set.add(new ScoredMember(member, ByteBuffer.wrap(kept).getDouble()));
+        }
+        if (set.size() > before) scope.keys().announce(key, "zadd");
+        return set.size() - before;
+    }
+}
