@@ -34,7 +34,7 @@ users:
   admin: {admin: true}
   # app: {prefix: ["app:"]}
 
-# The names and values of `bell config`, such as {redeliver-prefixes: "queue:"}.
+# The names and values of `bell config`, such as {redeliver-all: "yes"}.
 settings: {}
 
 # The location (`to`) and the options of `bell backups schedule`, such as {to: "s3://my-bucket/shop", every: 6h}.

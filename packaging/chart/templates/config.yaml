@@ -18,7 +18,13 @@ data:
     {{- end }}{{ end }}
   cluster.conf: |
     voters = {{ include "bellwether.voters" . }}
-    {{- range $section, $values := pick .Values "settings" "backups" }}{{ if $values }}
+    {{- /* YAML reads these words as booleans, unless they are quoted. */}}
+    {{- $settings := deepCopy (.Values.settings | default dict) }}
+    {{- range $name, $words := dict "history" (list "on" "off") "redeliver-all" (list "yes" "no") }}
+    {{- if kindIs "bool" (get $settings $name) }}
+    {{- $_ := set $settings $name (get $settings $name | ternary (first $words) (last $words)) }}
+    {{- end }}{{ end }}
+    {{- range $section, $values := dict "settings" $settings "backups" .Values.backups }}{{ if $values }}
 
     [{{ $section }}]
     {{- include "bellwether.lines" $values | trim | nindent 4 }}

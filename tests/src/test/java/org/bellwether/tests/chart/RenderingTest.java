@@ -70,6 +70,7 @@ class RenderingTest {
             tls.issuerRef.name=a,tls.existingSecret=b | only one
             settings.maxmemroy=1gb                    | maxmemroy
             settings.maxmemory=1Gi                    | maxmemory
+            settings.redeliver-all=queue:             | redeliver-all
             backups.to=/b,backups.every=daily         | every
             options.zonee=a                           | zonee
             options.drain=2m                          | must be shorter
@@ -95,6 +96,13 @@ class RenderingTest {
                 + "-f - <<< 'settings: {maxmemory: 2000000000}\nusers: {app: {prefix: [\"\"]}}'");
         assertContains("maxmemory = \"2000000000\"", objects);
         assertContains("prefix = \"\"", objects);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"redeliver-all, yes", "redeliver-all, no", "history, on", "history, off"})
+    void wordsThatYamlReadsAsBooleansReachTheNodes(String setting, String word) {
+        assertContains("%s = \"%s\"".formatted(setting, word),
+                HOST.run(TEMPLATE + "-f - <<< 'settings: {%s: %s}'".formatted(setting, word)));
     }
 
     @Test
