@@ -45,6 +45,8 @@ public final class ClusterFileWatch implements AutoCloseable {
     // Used only by the thread.
     private @Nullable Declaration lastRead;
     /// Of `lastRead`; empty until it is needed.
+    private String fileFingerprint = "";
+    /// Of the part of `lastRead` that the cluster's version allows.
     private String fingerprint = "";
     /// The cluster's version when the file was edited; null once the edit has been dealt with.
     private @Nullable String versionAtEdit;
@@ -91,7 +93,7 @@ public final class ClusterFileWatch implements AutoCloseable {
                     versionAtEdit = writer.version();
                 // A file that is being written lacks users, so two reads must agree.
                 lastRead = read;
-                fingerprint = "";
+                fileFingerprint = "";
                 checksToSkip = 0;
             } else if (checksToSkip > 0) {
                 checksToSkip--;
@@ -112,14 +114,16 @@ public final class ClusterFileWatch implements AutoCloseable {
             throws InterruptedException, IOException {
         var cluster = writer.readyCluster();
         if (cluster == null) return;
-        if (fingerprint.isEmpty()) fingerprint = wanted.fingerprint(cluster, passwords);
+        if (fileFingerprint.isEmpty()) fileFingerprint = wanted.fingerprint(cluster, passwords);
+        var settings = writer.settingsOf(wanted);
+        fingerprint = settings.fingerprint(fileFingerprint);
         writer.readProof(wanted, cluster, passwords);
-        var mistake = DeclaredSettings.problem(wanted);
+        var mistake = settings.problem();
         if (mistake != null && problem == null) report(mistake);
         var recorded = recorded();
         if (!recorded.equals(fingerprint) || !writer.isApplied(fingerprint)) {
             writer.catchUp();
-            if (isUnfinished || isDue(recorded)) apply(wanted, passwords);
+            if (isUnfinished || isDue(recorded)) apply(settings, passwords);
             if (!recorded().equals(fingerprint))
                 AtomicFile.replace(appliedFile, fingerprint.getBytes(ISO_8859_1));
         }
@@ -150,14 +154,14 @@ public final class ClusterFileWatch implements AutoCloseable {
         return isFirst || isNewer || writer.announce(fingerprint);
     }
 
-    private void apply(Declaration wanted, DeclaredPasswords passwords)
+    private void apply(DeclaredSettings settings, DeclaredPasswords passwords)
             throws InterruptedException, IOException {
         // If this attempt fails and the operator reverts the file, that is a change too.
         Files.deleteIfExists(appliedFile);
         isUnfinished = true;
         isPending = true;
         if (problem == null) log.info("applying the cluster file");
-        writer.apply(wanted, fingerprint, passwords);
+        writer.apply(settings, fingerprint, passwords);
         isUnfinished = false;
         log.info("applied the cluster file");
     }

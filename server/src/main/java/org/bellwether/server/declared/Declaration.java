@@ -40,6 +40,11 @@ public record Declaration(@Nullable Integer voters, Map<Setting, String> setting
         return items;
     }
 
+    /// Returns the default for a setting that the file does not name.
+    String valueOf(Setting setting) {
+        return settings.getOrDefault(setting, setting.defaultValue());
+    }
+
     boolean equalsIgnoringPasswords(Declaration other) {
         return equals(new Declaration(other.voters, other.settings, other.backups, users))
                 && users.stream().map(DeclaredUser::user).toList()

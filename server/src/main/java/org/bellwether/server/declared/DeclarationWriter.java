@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -20,6 +21,7 @@ import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.BackupSchedule;
@@ -118,9 +120,18 @@ final class DeclarationWriter {
         perform(done -> store.awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT, done));
     }
 
+    DeclaredSettings settingsOf(Declaration file) throws InterruptedException {
+        Supplier<DeclaredSettings> known = () -> DeclaredSettings.of(file,
+                store.cluster().rules().version());
+        // A node that lags may have missed the upgrade.
+        if (!get(known).waiting().isEmpty()) catchUp();
+        return get(known);
+    }
+
     /// Called after [#catchUp].
-    void apply(Declaration wanted, String fingerprint, DeclaredPasswords passwords)
+    void apply(DeclaredSettings settings, String fingerprint, DeclaredPasswords passwords)
             throws InterruptedException {
+        var wanted = settings.file();
         if (!get(() -> Capability.CLUSTER_SETTINGS.isIn(store)))
             throw refusal("the cluster version is too old; run `bell upgrade`");
         if (!wanted.users().isEmpty() && get(store::security).version() == 0)
@@ -131,12 +142,15 @@ final class DeclarationWriter {
         var unfinished = noteOf(UNFINISHED + fingerprint, managed);
         replaceNote(NOTE, before, unfinished);
         if (isFinished(fingerprint)) return;
-        applySettings(wanted, managed);
+        var current = get(store::settings);
+        var stillManaged = new TreeSet<>(wanted.items());
+        stillManaged.addAll(settings.heldItems(managed, current));
+        applySettings(settings.changes(managed, current));
         applyVoters(wanted.voters());
         if (managed.contains(Declaration.BACKUPS)) applyBackups(wanted.backups());
         var proof = applyUsers(wanted, managed, fingerprint, passwords);
         if (proof == null) return;
-        replaceNote(NOTE, unfinished, noteOf(fingerprint + " " + proof, wanted.items()));
+        replaceNote(NOTE, unfinished, noteOf(fingerprint + " " + proof, stillManaged));
         if (isOvertaken(fingerprint)) throw new OutcomeException(OVERTAKEN);
     }
 
@@ -146,9 +160,7 @@ final class DeclarationWriter {
         return isApplied(fingerprint);
     }
 
-    private void applySettings(Declaration wanted, Set<String> managed)
-            throws InterruptedException {
-        var changes = DeclaredSettings.changes(wanted, managed, get(store::settings));
+    private void applySettings(Map<Setting, String> changes) throws InterruptedException {
         if (!changes.isEmpty())
             perform(done -> audited.configure(new SettingsEdit(changes), TIMEOUT, done));
     }

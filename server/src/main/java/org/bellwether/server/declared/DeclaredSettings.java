@@ -1,46 +1,88 @@
 package org.bellwether.server.declared;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
+import org.bellwether.frontend.security.PasswordHash;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which settings a cluster file changes.
 ///
 /// An ambiguous list of prefixes leaves the rest of the file valid, because earlier releases accept
-/// it. Such a list takes redelivery from no queue, and makes no further key evictable.
-final class DeclaredSettings {
-    private DeclaredSettings() {}
+/// it. So does a setting that waits for an upgrade. Neither takes redelivery from a queue, gives it
+/// to a key that the file excludes, or makes a further key evictable.
+///
+/// @param waiting the settings of the file that the cluster's version cannot store yet
+record DeclaredSettings(Declaration file, List<Setting> waiting) {
+    static DeclaredSettings of(Declaration file, int rulesVersion) {
+        return new DeclaredSettings(file, Stream.of(Setting.values())
+                .filter(setting -> RulesVersion.neededBy(setting) > rulesVersion
+                        && !file.valueOf(setting).equals(setting.defaultValue()))
+                .toList());
+    }
+
+    /// Extends the file's fingerprint, so that an upgrade which ends a wait counts as a new file.
+    String fingerprint(String ofFile) {
+        return waiting.isEmpty() ? ofFile : PasswordHash.digest((ofFile + waiting).getBytes(UTF_8));
+    }
 
     /// @param managed the [items][Declaration#items] of this file and of the one before
-    static Map<Setting, String> changes(Declaration wanted, Set<String> managed, Settings current) {
-        var changes = new EnumMap<Setting, String>(Setting.class);
-        for (var setting : Setting.values()) {
-            var value = wanted.settings().getOrDefault(setting, setting.defaultValue());
-            if (managed.contains(Declaration.itemOf(setting))
-                    && !value.equals(current.get(setting)))
-                changes.put(setting, value);
-        }
+    Map<Setting, String> changes(Set<String> managed, Settings current) {
+        var changes = differences(managed, current);
         if (isAmbiguous(Setting.MAXMEMORY_PREFIXES, changes)) holdEviction(changes, current);
-        if (isAmbiguous(Setting.REDELIVER_PREFIXES, changes)) {
+        if (isSkipped(Setting.REDELIVER_EXCLUDE, changes)) {
+            changes.remove(Setting.REDELIVER_ALL);
+            changes.remove(Setting.REDELIVER_PREFIXES);
+        } else if (isSkipped(Setting.REDELIVER_ALL, changes)
+                || isSkipped(Setting.REDELIVER_PREFIXES, changes)) {
+            changes.remove(Setting.REDELIVER_ALL, "no");
             changes.computeIfPresent(Setting.REDELIVER_PREFIXES,
                     (setting, value) -> withPlainPrefixes(current.get(setting), value));
         }
-        changes.keySet().removeIf(setting -> isAmbiguous(setting, changes));
+        changes.keySet().removeIf(setting -> isSkipped(setting, changes));
         return changes;
     }
 
+    /// Returns the items of the settings that [#changes] holds back. They stay managed, so one that
+    /// has left the file still returns to its default later.
+    List<String> heldItems(Set<String> managed, Settings current) {
+        var held = differences(managed, current);
+        changes(managed, current).forEach(held::remove);
+        return held.keySet().stream().map(Declaration::itemOf).toList();
+    }
+
+    private Map<Setting, String> differences(Set<String> managed, Settings current) {
+        var differences = new EnumMap<Setting, String>(Setting.class);
+        for (var setting : Setting.values()) {
+            if (managed.contains(Declaration.itemOf(setting))
+                    && !file.valueOf(setting).equals(current.get(setting)))
+                differences.put(setting, file.valueOf(setting));
+        }
+        return differences;
+    }
+
     /// Returns why settings of the file are not applied, or null.
-    static @Nullable String problem(Declaration file) {
+    @Nullable
+    String problem() {
         var problems = Stream.of(Setting.values())
-                .filter(setting -> isAmbiguous(setting, file.settings()))
-                .map(setting -> setting.word() + ": " + problem(setting, file.settings()))
+                .filter(setting -> isSkipped(setting, file.settings()))
+                .map(setting -> setting.word() + ": " + Objects.requireNonNullElse(
+                        problem(setting, file.settings()), "it waits for `bell upgrade`"))
                 .collect(Collectors.joining(". "));
         return problems.isEmpty() ? null : problems + ". The valid entries are applied";
+    }
+
+    private boolean isSkipped(Setting setting, Map<Setting, String> values) {
+        return waiting.contains(setting) || isAmbiguous(setting, values);
     }
 
     private static @Nullable String problem(Setting setting, Map<Setting, String> values) {
@@ -62,9 +104,9 @@ final class DeclaredSettings {
         changes.remove(Setting.MAXMEMORY_DATABASES);
     }
 
-    private static String withPlainPrefixes(String current, String ambiguous) {
+    private static String withPlainPrefixes(String current, String declared) {
         var prefixes = new StringBuilder(current);
-        for (var word : ambiguous.split(" ", -1)) {
+        for (var word : declared.split(" ", -1)) {
             if (Setting.REDELIVER_PREFIXES.problemWith(word) == null)
                 prefixes.append(' ').append(word);
         }

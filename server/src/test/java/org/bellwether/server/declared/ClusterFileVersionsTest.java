@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Address;
 import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.http.HttpServer;
 import org.bellwether.http.routes.NodeSecurity;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StorageKind;
@@ -223,12 +225,41 @@ class ClusterFileVersionsTest {
         assertEquals("celery", inEffect(Setting.REDELIVER_PREFIXES));
         first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "celery, rq:")));
         assertEquals("celery rq:", inEffect(Setting.REDELIVER_PREFIXES));
+        first.sees(fileWith(Map.of(Setting.REDELIVER_ALL, "yes")));
+        first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "celery, rq:")));
+        assertEquals("yes", inEffect(Setting.REDELIVER_ALL));
+    }
+
+    @Test
+    void prefixesWaitWithTheirExclusion() {
+        var file = fileWith(Map.of(Setting.TIMEOUT, "3", Setting.REDELIVER_PREFIXES, "app:",
+                Setting.REDELIVER_EXCLUDE, "app:tokens"));
+        assertEquals(Map.of(Setting.TIMEOUT, "3"),
+                DeclaredSettings.of(file, RulesVersion.V6).changes(file.items(), Settings.DEFAULT));
+    }
+
+    @Test
+    void anAmbiguousExclusionLeavesRedeliveryAsItIs_untilItIsCorrected() throws Exception {
+        first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "queue:")));
+        first.sees(fileWith(Map.of(Setting.TIMEOUT, "3", Setting.REDELIVER_ALL, "yes",
+                Setting.REDELIVER_EXCLUDE, "locks:, tokens:")));
+        assertVersion(3);
+        assertEquals("no", inEffect(Setting.REDELIVER_ALL));
+        assertEquals("queue:", inEffect(Setting.REDELIVER_PREFIXES));
+        assertTrue(first.watch.isOutOfSync());
+
+        first.sees(fileWith(Map.of(Setting.REDELIVER_ALL, "yes", Setting.REDELIVER_EXCLUDE,
+                "locks: tokens:")));
+        assertEquals("yes", inEffect(Setting.REDELIVER_ALL));
+        assertEquals("locks: tokens:", inEffect(Setting.REDELIVER_EXCLUDE));
+        assertEquals("", inEffect(Setting.REDELIVER_PREFIXES));
     }
 
     @Test
     void warningNamesEachAmbiguousSetting() {
-        var problem = String.valueOf(DeclaredSettings.problem(fileWith(Map.of(
-                Setting.MAXMEMORY_PREFIXES, "a, b", Setting.REDELIVER_PREFIXES, "rq:, jobs"))));
+        var file = fileWith(Map.of(Setting.MAXMEMORY_PREFIXES, "a, b", Setting.REDELIVER_PREFIXES,
+                "rq:, jobs"));
+        var problem = String.valueOf(DeclaredSettings.of(file, RulesVersion.NEWEST).problem());
         assertTrue(problem.contains("maxmemory-prefixes: 'a,'")
                 && problem.contains("redeliver-prefixes: 'rq:,'"), problem);
     }

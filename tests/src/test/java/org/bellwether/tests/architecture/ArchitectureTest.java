@@ -295,7 +295,7 @@ class ArchitectureTest {
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
-                    "frontend.security", "frontend.tls", "api").outside(JDK, SLF4J),
+                    "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
             module("server").uses("checks").uses("server.declared", "node.bootstrap").uses("memory")
                     .uses("node.redelivery", "legacy", "node.writes")
                     .uses("archive.exporting", "archive.backups", "http.exchange",

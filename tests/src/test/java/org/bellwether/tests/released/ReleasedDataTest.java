@@ -30,8 +30,11 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +89,35 @@ class ReleasedDataTest {
                 PosixFilePermissions.fromString("rw-------"));
         restore("--from", dir.resolve("archive").toString(), "--key-file", key.toString());
         startAndCheck(release, StorageKind.ROCKSDB);
+    }
+
+    @Test
+    @Tag("integration")
+    void newSettingsOfAClusterFileWaitForTheUpgrade_andTheOthersDoNot() throws Exception {
+        unzip(DATA.resolve(OldRelease.V0_3_0.commit, "memory.zip"));
+        var file = Files.writeString(dir.resolve("cluster.conf"),
+                "[settings]\nredeliver-prefixes = jobs:");
+        try (var node = BellProcess.start("serve", "--dir", dir.resolve("n1").toString(),
+                "--storage", "memory", "--http", http.toString(), "--peer", peer.toString(),
+                "--resp", resp.toString(), "--cluster-file", file.toString())) {
+            Await.until(node::text, () -> node.text().contains("applied the cluster file"));
+
+            Files.writeString(file, "[settings]\nredeliver-all = yes\ntimeout = 900");
+            Await.until(node::text, () -> node.text().contains("bell upgrade`"));
+            Await.until(node::text, () -> setting("timeout").equals("900"));
+            assertEquals("jobs:", setting("redeliver-prefixes"));
+
+            Typed.run(Exit.OK, "upgrade", "--node", http.toString());
+            Await.until(node::text, () -> node.text().contains("the cluster file is in effect"));
+            assertEquals("yes", setting("redeliver-all"));
+            assertEquals("", setting("redeliver-prefixes"));
+        }
+    }
+
+    private String setting(String name) {
+        try (var redis = new Jedis(resp.host(), resp.port(), Await.TIMEOUT_MILLIS)) {
+            return String.valueOf(redis.configGet(name).get(name));
+        }
     }
 
     private void restore(String... source) {
