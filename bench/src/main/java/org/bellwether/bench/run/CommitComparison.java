@@ -46,8 +46,8 @@ final class CommitComparison {
     String measure(Checkout other) throws IOException {
         var theirNodes = new BellNodes(launcher, other.directory(), options.memoryLimit());
         var ourNodes = new BellNodes(launcher, options.home(), options.memoryLimit());
-        var theirs = start(theirNodes, other.name());
-        var ours = start(ourNodes, "this checkout");
+        var theirs = start(theirNodes, other.name(), List.of());
+        var ours = start(ourNodes, "this checkout", options.setting());
         turns.run();
         var report = """
                 This checkout as a multiple of %s: the median of %d rounds, and their range.
@@ -61,10 +61,16 @@ final class CommitComparison {
                 : report;
     }
 
-    private ServerGroup start(BellNodes nodes, String name) throws IOException {
+    private ServerGroup start(BellNodes nodes, String name, List<String> setting)
+            throws IOException {
         var servers = nodes.startAll(name);
         RedisLoads.fillKeys(servers, 0, options.keys());
         RedisLoads.fillCollections(servers);
+        if (!setting.isEmpty()) {
+            try (var line = new RedisLine(servers.port())) {
+                line.call(List.of("CONFIG", "SET", setting.getFirst(), setting.getLast()));
+            }
+        }
         turns.add(servers, loads);
         return servers;
     }

@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// @param home    the checkout that is measured
 /// @param against a commit or another checkout, whose nodes take turns too
 /// @param loads   those of `--compare`; empty in any other run
+/// @param setting the name and value of a cluster setting for this checkout; empty for none
 /// @param turn    for how long one system gets one load
 /// @param keys    in the parts with much data
 /// @param dir     for the data of all servers, on the disk to be measured
 /// @param out     gets the page and the charts
 record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<String> loads,
-        String memoryLimit, int rounds, Duration turn,
+        List<String> setting, String memoryLimit, int rounds, Duration turn,
         int keys, Path dir, Path out) {
     static final String USAGE = """
             bench/run [--against VERSION] [--only redis,postgres,warmup,http,grpc,watch,size,import,distance,failover,start]
@@ -33,9 +34,10 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             wrk, PostgreSQL's server programs, and node with npm for BullMQ.
 
             bench/run --compare VERSION [--loads LOAD,...] [--rounds 6] [--seconds 1] [--keys 100000]
-                      [--memory-limit 4g] [--dir DIR]
+                      [--memory-limit 4g] [--setting NAME=VALUE] [--dir DIR]
 
             Compares this checkout with another version by CPU time per request, in a few minutes.
+            Only this checkout gets the --setting, so `--compare .` measures what a setting costs.
             VERSION is a commit, or the directory of a checkout. A LOAD is bullmq, sidekiq, or one of set,
             get, hset, zadd, lpush, xadd and limiter, which may end in -pipelined or -alone (one client).
             The default is\s"""
@@ -48,7 +50,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
     /// @throws IllegalArgumentException with a message for the user
     static RunOptions parse(Path home, List<String> arguments) throws IOException {
         boolean compares = arguments.contains("--compare");
-        var ofThisMode = compares ? "compare|loads|memory-limit" : "against|only|out";
+        var ofThisMode = compares ? "compare|loads|setting|memory-limit" : "against|only|out";
         var given = new HashMap<String, String>();
         for (int i = 0; i < arguments.size(); i += 2) {
             var name = arguments.get(i);
@@ -66,6 +68,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
                 compares
                         ? loads(given.getOrDefault("--loads", CommitComparison.USUAL_LOADS))
                         : List.of(),
+                setting(given.get("--setting")),
                 given.getOrDefault("--memory-limit", BellNodes.MEMORY_LIMIT),
                 number(given, "--rounds", compares ? 6 : 3),
                 Duration.ofSeconds(number(given, "--seconds", compares ? 1 : 2)),
@@ -83,6 +86,12 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
         if (loads.contains("bullmq") && !BullMqLoads.canRun())
             throw new IllegalArgumentException("the load bullmq needs node and npm");
         return loads;
+    }
+
+    private static List<String> setting(@Nullable String text) {
+        if (text == null) return List.of();
+        if (text.indexOf('=') > 0) return List.of(text.split("=", 2));
+        throw new IllegalArgumentException("--setting takes NAME=VALUE, not " + text);
     }
 
     private static Set<Part> parts(String names) {
