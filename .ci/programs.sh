@@ -16,6 +16,9 @@ prepare_machine() { # PART
     install_debian "${packages[@]}" && prefer_debian_programs || return
     reason="its npm packages could not be installed"
     [[ " ${packages[*]} " != *" npm "* ]] || install_npm || return
+    reason="its packages of Debian 13 could not be unpacked"
+    mapfile -t packages < <(words_of "$1" trixie)
+    [ "${#packages[@]}" = 0 ] || unpack_trixie "${packages[@]}" || return
     for each in $(words_of "$1" conda); do
         reason="${each##*:} could not be installed from conda-forge"
         install_conda "$each" || return
@@ -62,6 +65,32 @@ install_debian() (
     export DEBIAN_FRONTEND=noninteractive
     install=(timeout --foreground "$install_seconds" apt-get install -qq --no-install-recommends -o DPkg::Lock::Timeout=300 "${missing[@]}")
     { "${install[@]}" || { timeout --foreground "$install_seconds" apt-get update -qq && "${install[@]}"; }; } >/dev/null
+)
+
+# Unpacks packages of Debian 13 without installing them, and exports their root directory.
+unpack_trixie() { # PACKAGE...
+    [ -z "${TEST_TRIXIE:-}" ] || return 0
+    local prefix
+    prefix="$programs/trixie-$(sha256sum <<<"$*" | cut -c 1-16)"
+    if [ ! -e "$prefix/.complete" ]; then
+        echo "Unpacking $* of Debian 13" >&2
+        rm -rf "$prefix"
+        download_trixie "$prefix/apt" "$@" >&2 &&
+            printf '%s\0' "$prefix"/apt/*.deb | xargs -0 -I {} dpkg --extract {} "$prefix" || return
+        rm -rf "$prefix/apt"
+        touch "$prefix/.complete"
+    fi
+    export TEST_TRIXIE="$prefix"
+}
+
+# Uses the machine's mirror, with separate package lists.
+download_trixie() ( # DIRECTORY PACKAGE...
+    mkdir -p "$1/lists/partial" && cd "$1" || return
+    mirror="$(apt-get indextargets 'Label: Debian' | awk '$1 == "Repo-URI:" && !seen++ { print $2 }')"
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >sources.list
+    apt=(timeout --foreground "$install_seconds" apt-get -qq -o "Dir::Etc::SourceList=$1/sources.list"
+        -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1")
+    "${apt[@]}" update && "${apt[@]}" download "${@:2}"
 )
 
 # Tests compare replies with those of Debian's Redis and etcd, so other versions must not precede them.

@@ -3,6 +3,7 @@ package org.bellwether.resp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,9 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.disk.FolderDisk;
@@ -45,6 +49,8 @@ import org.bellwether.transport.MemoryNetwork;
 
 /// A node with a real log on a real disk, and a port for Redis clients. It is the leader of a cluster of one node.
 public final class RealNode implements AutoCloseable {
+    /// Whether nodes start with `redeliver-all yes`, which must change no reply.
+    public static final boolean REDELIVERS_ALL = Boolean.getBoolean("bellwether.redeliver.all");
     private static final LogConfig LOG = new LogConfig(1 << 20, 0, 1 << 18);
     private static final NodeId SELF = new NodeId(new UUID(0, 1));
 
@@ -106,6 +112,11 @@ public final class RealNode implements AutoCloseable {
             var view = store.node().join();
             return view.leads() && view.notReady() == null;
         });
+        if (REDELIVERS_ALL) {
+            var edit = new SettingsEdit(Map.of(Setting.REDELIVER_ALL, "yes"));
+            FakeNode.await("redelivery",
+                    () -> store.write(edit, FakeNode.HANG).join() instanceof Outcome.Applied);
+        }
     }
 
     long refusedWrites() {

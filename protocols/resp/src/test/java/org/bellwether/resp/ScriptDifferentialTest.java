@@ -28,15 +28,17 @@ class ScriptDifferentialTest {
     private static final int SCRIPTS = Integer.getInteger("bellwether.scripts", 1_000);
 
     private RealRedis redis;
-    private FakeNode node;
+    private AutoCloseable node;
     private RespPair pair;
     private final List<String> differences = new ArrayList<>();
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
         redis = new RealRedis(dir);
-        node = new FakeNode();
-        pair = new RespPair("client", redis.connect(), node.connect());
+        // Only a real node has redelivery.
+        node = RealNode.REDELIVERS_ALL ? new RealNode(dir.resolve("node")) : new FakeNode();
+        pair = new RespPair("client", redis.connect(),
+                node instanceof RealNode real ? real.connect() : ((FakeNode) node).connect());
     }
 
     @AfterAll

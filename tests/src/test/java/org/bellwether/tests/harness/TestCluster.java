@@ -205,6 +205,18 @@ public final class TestCluster implements AutoCloseable {
         }
         this.http = client.build();
         startAll();
+        if (Boolean.getBoolean("bellwether.redeliver.all")) redeliverAll();
+    }
+
+    private void redeliverAll() {
+        var edit = "{\"redeliver-all\": \"yes\"}".getBytes(UTF_8);
+        Await.until("redelivery", () -> {
+            try {
+                return call(1, "PUT", "/v1/settings", edit).statusCode() == 200;
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
     }
 
     public List<Integer> nodes() {

@@ -160,7 +160,7 @@ abstract class CollectionDifferential {
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
         var redis = open(new RealRedis(dir, isRecent ? RealRedis.version8() : "redis-server"));
-        Callable<RespClient> node = isRecent
+        Callable<RespClient> node = isRecent || RealNode.REDELIVERS_ALL
                 ? open(new RealNode(Files.createDirectory(dir.resolve("node"))))::connect
                 : open(FakeNode.withRealClock())::connect;
         theirs = open(redis.connect());
