@@ -76,6 +76,24 @@ class RedeliveryTest {
     }
 
     @Test
+    void aWaitingClientOfCeleryThatLeavesOrIsKilledIsNoFailure() throws IOException {
+        try (var leaving = node.connect(); var killed = node.connect()) {
+            var id = killed.say("CLIENT ID");
+            for (var celery : List.of(leaving, killed))
+                celery.send("BRPOP", "mail", "mail\u0006\u00163", "0");
+            FakeNode.await("two waits", () -> ask("INFO clients").contains("blocked_clients:2"));
+            leaving.endOutput().assertEnded();
+            assertEquals("1", ask("CLIENT KILL ID " + id));
+        }
+        ask("RPUSH q job");
+        try (var worker = node.connect()) {
+            assertEquals("job", worker.say("RPOP q"));
+        }
+        FakeNode.await("a decision", () -> ask("INFO stats").matches("(?s).*_(confirmed|returned)_pops:1.*"));
+        assertEquals("0", ask("LLEN q"));
+    }
+
+    @Test
     void aClientThatHasClosedItsSideTakesNothing() throws IOException {
         ask("RPUSH q a b");
         ask("CLIENT PAUSE 500 WRITE");

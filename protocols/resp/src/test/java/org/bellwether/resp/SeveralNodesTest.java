@@ -12,7 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
@@ -196,6 +198,11 @@ class SeveralNodesTest {
         leader.transport.isolated = true;
         var restarted = cluster.start(replica.self);
         openPort(restarted);
+        var sent = new CopyOnWriteArrayList<PeerMessage>();
+        restarted.transport.sendFilter = message -> {
+            sent.add(message);
+            return Optional.of(message);
+        };
         var moved = subscribe(restarted, "news");
         var unaffected = subscribe(restarted, "other");
         leader.transport.isolated = false;
@@ -203,6 +210,7 @@ class SeveralNodesTest {
         cluster.awaitReady();
         client.eval("redis.call('publish', 'other', 'new')");
         assertEquals(List.of("message", "other", "new"), unaffected.read());
+        assertEquals(-1, sent.indexOf(new PeerMessage.RequestDropped()), "it is no failure");
     }
 
     @ParameterizedTest

@@ -78,6 +78,7 @@ final class ReplySender {
             connection.quota().replyWritten(first.replyBytes());
             if (connection.hidesErrorOf(first)) {
                 isSilent = true;
+                if (!first.blocks()) connection.onRequestDropped();
                 connection.endSilently();
             }
             isSilent |= connection.pops().withholds(first, isSilent);

@@ -295,10 +295,11 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void closeAtGap() {
+    public void closeAtGap(boolean isLoss) {
         server.onSubscriberGap(channel());
         // A worker of Celery then closes all its connections, and drops a job that is on its way.
-        pops.onRequestDropped();
+        // Only a loss can affect it, because its channels get no messages from the log.
+        if (isLoss) pops.onRequestDropped();
         session().stopListening();
         dismiss();
         blocking.onRetired();
@@ -369,13 +370,12 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     /// Celery records each job through another connection than the one that pops.
-    private void onRequestDropped() {
+    void onRequestDropped() {
         if (celery.isCelery() && !pops.isWorker()) pops.onRequestDropped();
     }
 
     /// Closes the connection without another reply.
     void endSilently() {
-        onRequestDropped();
         ending = true;
         pending.dropWaiting();
         gracefulClose.expectInput();

@@ -48,7 +48,9 @@ public final class Channels implements Messages.Listener {
         void fail(Throwable cause);
 
         /// Called when the subscriber misses a message, or may have missed one.
-        default void onGap() {}
+        ///
+        /// @param isLoss false if a message from the log is withheld, because it may be a repeat
+        default void onGap(boolean isLoss) {}
     }
 
     /// @param isBehindLog see [Messages#isBehindLog]
@@ -145,21 +147,23 @@ public final class Channels implements Messages.Listener {
     public void logged(Bytes channel, Bytes message) {
         checkCaughtUp();
         if (!early.isEmpty()) {
-            reportGap(Stream.concat(Stream.ofNullable(channels.get(channel)),
-                    matching(channel).stream()), early::contains);
+            copyOf(Stream.concat(Stream.ofNullable(channels.get(channel)),
+                    matching(channel).stream()), early::contains)
+                    .forEach(each -> each.onGap(false));
         }
         published(channel, message);
     }
 
     @Override
     public void lost() {
-        reportGap(Stream.concat(channels.values().stream(),
-                patterns.values().stream().map(Pattern::subscribers)), _ -> true);
+        copyOf(Stream.concat(channels.values().stream(),
+                patterns.values().stream().map(Pattern::subscribers)), _ -> true)
+                .forEach(each -> each.onGap(true));
     }
 
-    private static void reportGap(Stream<Subscribers> among, Predicate<Subscriber> isAffected) {
-        among.flatMap(each -> each.all.stream()).filter(isAffected).distinct().toList()
-                .forEach(Subscriber::onGap);
+    private static List<Subscriber> copyOf(Stream<Subscribers> among,
+            Predicate<Subscriber> isAffected) {
+        return among.flatMap(each -> each.all.stream()).filter(isAffected).distinct().toList();
     }
 
     private List<Subscribers> matching(Bytes channel) {

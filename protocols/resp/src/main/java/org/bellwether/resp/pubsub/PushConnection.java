@@ -46,7 +46,9 @@ public interface PushConnection {
     void activate();
 
     /// Ends the subscriptions, and closes the connection after the messages and replies so far.
-    void closeAtGap();
+    ///
+    /// @param isLoss see [Channels.Subscriber#onGap]
+    void closeAtGap(boolean isLoss);
 
     /// Closes the connection after an unexpected error.
     void fail(Throwable cause);

@@ -247,8 +247,8 @@ public final class Subscriptions implements Channels.Subscriber {
 
     /// The events of Sentinel come from this node, and its clients need them most during a failure.
     @Override
-    public void onGap() {
-        if (!channels.contains(SWITCH_MASTER)) connection.closeAtGap();
+    public void onGap(boolean isLoss) {
+        if (!channels.contains(SWITCH_MASTER)) connection.closeAtGap(isLoss);
     }
 
     @Override
