@@ -87,6 +87,8 @@ public final class Server implements AutoCloseable {
     private static final Duration TRANSFER_MAX = Duration.ofSeconds(2);
     /// Time for clients to end their series of requests, and to read the replies.
     private static final Duration CLIENTS_MAX = Duration.ofSeconds(2);
+    /// Time for all nodes to confirm their pops, if this stop ends the quorum. Covers an election.
+    private static final Duration CONSENT_MAX = Duration.ofSeconds(4);
     /// Covers an election.
     private static final Duration PENDING_CALLS_MAX = Duration.ofSeconds(3);
     /// Without saved tables, the next start takes longer.
@@ -500,6 +502,10 @@ public final class Server implements AutoCloseable {
         if (closed) return;
         closed = true;
         clusterFile.close();
+        var consent = new CompletableFuture<Void>();
+        loop.execute(
+                () -> node.redelivery().prepareToStop(CONSENT_MAX, () -> consent.complete(null)));
+        await(consent, CONSENT_MAX.plus(CLOSE_MAX));
         handOver();
         var quiet = new CompletableFuture<Void>();
         loop.execute(() -> {

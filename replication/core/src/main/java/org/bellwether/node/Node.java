@@ -238,7 +238,7 @@ public final class Node {
         logWriter.start(space, driver);
         parts.transport().start(new PeerReceiver(self, context, driver, cluster, writes,
                 maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays,
-                parts.state().machine(), redelivery.failures()));
+                parts.state().machine(), redelivery.failures(), redelivery.stops()));
         cluster.follow(core.membership());
         loop.schedule(config.tick(), this::tick);
         started.run();

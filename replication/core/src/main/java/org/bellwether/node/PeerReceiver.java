@@ -9,6 +9,7 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.redelivery.FailureWatch;
+import org.bellwether.node.redelivery.PlannedStops;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
@@ -23,7 +24,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
         Writes writes, StateMaintenance maintenance, TermChanges terms, ClusterTime time,
         Broadcast broadcast, Waits waits, PeerSender sender, MessageAssembler assembler,
         MemberHeaps heaps, WriteDelays delays, Machine machine,
-        FailureWatch failures) implements Transport.Receiver {
+        FailureWatch failures, PlannedStops stops) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
@@ -58,6 +59,10 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                     if (whole != null) received(from, whole);
                 }
                 case PeerMessage.LeaseTimes times -> writes.received(times);
+                // The transport has handled it.
+                case PeerMessage.LinkRenewed _ -> {
+                }
+                case PeerMessage.PlannedStop stop -> stops.received(from, stop);
                 case PeerMessage.Stopping _ -> failures.stops(from);
                 case PeerMessage.RequestDropped _ -> failures.noteFailure();
                 case PeerMessage.LeaderStrained _ -> driver.strain().warnedBy(from);
@@ -75,6 +80,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
             driver.handle(new Event.Connected(peer));
             maintenance.connected(peer);
             failures.connected(peer);
+            stops.connected(peer);
         });
     }
 

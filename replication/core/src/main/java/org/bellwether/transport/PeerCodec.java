@@ -65,6 +65,8 @@ public final class PeerCodec {
     static final int LEADER_STRAINED = 59;
     static final int COUNTED_PUBLISHED = 60;
     static final int PUBLISHED_COUNT = 61;
+    static final int LINK_RENEWED = 62;
+    static final int PLANNED_STOP = 63;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -166,6 +168,9 @@ public final class PeerCodec {
             case PeerMessage.Notice(var content) -> withPayload(begin(32).u8(NOTICE), content);
             case PeerMessage.KeysRead(var hashes) -> withPayload(begin(32).u8(KEYS_READ), hashes);
             case PeerMessage.LeaseTimes leases -> encodeLeaseTimes(leases);
+            case PeerMessage.LinkRenewed _ -> finish(begin(32).u8(LINK_RENEWED), List.of());
+            case PeerMessage.PlannedStop(boolean isConsent) ->
+                finish(begin(32).u8(PLANNED_STOP).bool(isConsent), List.of());
             case PeerMessage.Stopping _ -> finish(begin(32).u8(STOPPING), List.of());
             case PeerMessage.RequestDropped _ -> finish(begin(32).u8(REQUEST_DROPPED), List.of());
             case PeerMessage.LeaderStrained _ -> finish(begin(32).u8(LEADER_STRAINED), List.of());
@@ -321,6 +326,8 @@ public final class PeerCodec {
             case LEASE_TIMES ->
                 new PeerMessage.LeaseTimes(in.natural(), in.list(LEASE_TIME_BYTES, "leases",
                         () -> new PeerMessage.LeaseTime(in.i64(), in.natural(), in.natural())));
+            case LINK_RENEWED -> new PeerMessage.LinkRenewed();
+            case PLANNED_STOP -> new PeerMessage.PlannedStop(in.bool());
             case STOPPING -> new PeerMessage.Stopping();
             case REQUEST_DROPPED -> new PeerMessage.RequestDropped();
             case LEADER_STRAINED -> new PeerMessage.LeaderStrained();

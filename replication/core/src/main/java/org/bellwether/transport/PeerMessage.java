@@ -182,6 +182,14 @@ public sealed interface PeerMessage {
     /// version 5 of the rules.
     record LeaderBusy(int millis) implements PeerMessage {}
 
+    /// The last message on a connection whose link continues on a renewed one. It stays within the
+    /// transport. Sent only under version 7 of the rules.
+    record LinkRenewed() implements PeerMessage {}
+
+    /// The sender asks whether it may stop, or consents to the receiver's stop. Sent only under
+    /// version 7 of the rules.
+    record PlannedStop(boolean isConsent) implements PeerMessage {}
+
     /// The sender is about to stop as planned. Sent only under version 6 of the rules.
     record Stopping() implements PeerMessage {}
 

@@ -107,6 +107,8 @@ final class RandomMessages {
         all.add(new PeerMessage.Heaps(Map.of(node(), natural())));
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.Stopping());
+        all.add(new PeerMessage.LinkRenewed());
+        all.add(new PeerMessage.PlannedStop(random.nextBoolean()));
         all.add(new PeerMessage.RequestDropped());
         all.add(new PeerMessage.LeaderStrained());
         all.add(new PeerMessage.LeaseTimes(7, List.of(new PeerMessage.LeaseTime(-3, 2, 9_000))));

@@ -21,6 +21,7 @@ public final class ClientDismissal {
     private static final Duration CHECK_GAP_MAX = Duration.ofMillis(100);
 
     private final ClientPort<RespConnection> port;
+    private final RespNode respNode;
     private boolean isNodeGoing;
     private boolean dismissesWorkers;
     private long goingSinceNanos;
@@ -28,8 +29,9 @@ public final class ClientDismissal {
     private long leaderlessNanos;
     private long checkedNanos = System.nanoTime();
 
-    ClientDismissal(ClientPort<RespConnection> port) {
+    ClientDismissal(ClientPort<RespConnection> port, RespNode respNode) {
         this.port = port;
+        this.respNode = respNode;
     }
 
     /// Called when the node stops or leaves.
@@ -50,12 +52,21 @@ public final class ClientDismissal {
     /// Ends the pops with redelivery, and lets each further one close its connection.
     public void dismissWorkers() {
         dismissesWorkers = true;
+        retireWorkers();
+    }
+
+    private void retireWorkers() {
         for (var connection : port.connections())
             if (connection.pops().isWorker()) connection.retire();
     }
 
     boolean dismissesWorkers() {
-        return dismissesWorkers || isNodeGoing;
+        return dismissesWorkers || isNodeGoing || isQuorumEnding();
+    }
+
+    private boolean isQuorumEnding() {
+        var redelivery = respNode.redelivery();
+        return redelivery != null && redelivery.stops().endsQuorum();
     }
 
     boolean isNodeGoing() {
@@ -64,6 +75,7 @@ public final class ClientDismissal {
 
     /// Called every few milliseconds.
     public void closeQuietConnections() {
+        if (isQuorumEnding()) retireWorkers();
         if (!isNodeGoing) return;
         dismiss(connection -> !connection.isEnding()
                 && (connection.isQuiet() || isLate() && connection.hasRequests()));

@@ -114,7 +114,7 @@ public final class RespPortState {
         this.turnLimit = new TurnLimit(loop);
         this.clientPort = new ClientPort<>("Redis clients", setup.bounds().connectionsMax(),
                 setup.bounds().heldBytesMax());
-        this.dismissal = new ClientDismissal(clientPort);
+        this.dismissal = new ClientDismissal(clientPort, node);
         this.writes = new WriteQueue(store, loop, clientPort.memory(), true);
         this.getBatches = new GetBatches(this, answered);
     }

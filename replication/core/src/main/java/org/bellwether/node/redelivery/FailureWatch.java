@@ -94,11 +94,16 @@ public final class FailureWatch {
     /// Called in place of [#observe] while redelivery is off.
     void forgetMembers() {
         heardNanos.clear();
+        silentNanos.clear();
     }
 
     private boolean isMember(NodeId id) {
         var core = context.core();
         return core != null && core.membership().find(id) != null;
+    }
+
+    boolean isReachable(NodeId peer) {
+        return linked.contains(peer) && !silentNanos.containsKey(peer);
     }
 
     /// A peer has announced that it stops.

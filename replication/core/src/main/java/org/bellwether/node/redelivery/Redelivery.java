@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class Redelivery {
     private static final Logger log = LoggerFactory.getLogger(Redelivery.class);
     private static final long CONFIRM_NANOS = Duration.ofSeconds(3).toNanos();
+    /// Before the quorum ends, a worker has this long to record its last job.
+    private static final long LAST_CONFIRM_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long DOUBT_NANOS = Duration.ofSeconds(30).toNanos();
     /// Confirmations collect for this long, because they may need an entry of their own.
     private static final long BATCH_NANOS = Duration.ofMillis(20).toNanos();
@@ -42,6 +44,7 @@ public final class Redelivery {
 
     private final RedeliveryParts parts;
     private final FailureWatch failures;
+    private final PlannedStops stops;
     private final OrphanSweep sweep;
     /// The pops that must not return: from their start until their confirmation is committed.
     private final Set<PopId> known = new HashSet<>();
@@ -67,6 +70,7 @@ public final class Redelivery {
     public Redelivery(RedeliveryParts parts) {
         this.parts = parts;
         this.failures = new FailureWatch(parts.platform().loop(), parts.context());
+        this.stops = new PlannedStops(parts, failures);
         this.sweep = new OrphanSweep(parts, known::contains);
     }
 
@@ -180,6 +184,10 @@ public final class Redelivery {
         return failures;
     }
 
+    public PlannedStops stops() {
+        return stops;
+    }
+
     public void start() {
         parts.machine().followSettings(settings -> {
             queues = QueuePrefixes.of(settings);
@@ -192,8 +200,10 @@ public final class Redelivery {
         failures.onTick();
         kept = parts.machine().catalog().kept();
         long now = failures.nowNanos();
+        stops.onTick(core, hasUnconfirmed());
+        long confirmNanos = stops.endsQuorum() ? LAST_CONFIRM_NANOS : CONFIRM_NANOS;
         while (!sent.isEmpty()
-                && (isStopping || isLeaving || now - sent.getFirst().sentNanos >= CONFIRM_NANOS))
+                && (isStopping || isLeaving || now - sent.getFirst().sentNanos >= confirmNanos))
             decide(sent.getFirst());
         while (!inDoubt.isEmpty() && now - inDoubt.getFirst().sentNanos >= DOUBT_NANOS)
             confirm(inDoubt.getFirst());
@@ -234,6 +244,15 @@ public final class Redelivery {
                 toConfirm.addAll(batch);
             }
         });
+    }
+
+    /// Runs `done` when this node may close its ports ([PlannedStops]), or after the timeout.
+    public void prepareToStop(Duration timeout, Runnable done) {
+        if (queues.isOff() && kept.pops() == 0) {
+            done.run();
+        } else {
+            stops.ask(timeout, done);
+        }
     }
 
     /// Confirms sent pops without delay from now on, and tells the other nodes that the end of this
