@@ -149,6 +149,50 @@ class SeveralNodesTest {
         assertEquals(List.of("jobs", "one"), client.say("BRPOP jobs 20"));
     }
 
+    private void pushJob() throws IOException {
+        client.say("CONFIG SET redeliver-prefixes jobs");
+        client.say("RPUSH jobs one");
+        for (var node : cluster.nodes())
+            assertEquals(1L, connect(node).say("LLEN jobs"));
+    }
+
+    private static void prepareToStop(RunningNode node, Duration timeout) throws Exception {
+        var done = new CompletableFuture<Void>();
+        node.loop.execute(
+                () -> node.node.redelivery().prepareToStop(timeout, () -> done.complete(null)));
+        done.get();
+    }
+
+    @Test
+    void onlyAStopThatEndsTheQuorumWaitsForThePopsOfOtherNodes() throws Exception {
+        pushJob();
+        var replicas = cluster.nodes().stream().filter(each -> !each.equals(leader)).toList();
+        prepareToStop(replicas.getFirst(), Duration.ofDays(1));
+        var waiting = connect(leader).line("BRPOP jobs:empty 0");
+        assertEquals("one", connect(leader).say("RPOP jobs"));
+        prepareToStop(replicas.getLast(), Duration.ofDays(1));
+        assertTrue(String.valueOf(client.say("INFO stats")).contains("confirmed_pops:1"));
+        waiting.assertEnded();
+        connect(leader).line("RPOP jobs").assertEnded();
+
+        replicas.getFirst().stop();
+        cluster.start(replicas.getFirst().self);
+        await("a lasting quorum", () -> !CompletableFuture
+                .supplyAsync(leader.node.redelivery().stops()::endsQuorum, loops.next()).join());
+    }
+
+    @Test
+    void aStopEndsWithoutConsent_andACrashDuringItIsAFailure() throws Exception {
+        pushJob();
+        replica.transport.dropsReceived = PeerMessage.PlannedStop.class::isInstance;
+        prepareToStop(replica, Duration.ofMillis(100));
+        try (var worker = connect(leader)) {
+            assertEquals("one", worker.say("RPOP jobs"));
+            replica.stop();
+        }
+        assertEquals(List.of("jobs", "one"), client.say("BRPOP jobs 20"));
+    }
+
     @Test
     void messagesFromBeforeItsStartDisconnectNoSubscriberOfANode() throws Exception {
         client.say("PUBLISH news old");
