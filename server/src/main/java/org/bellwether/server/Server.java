@@ -143,6 +143,7 @@ public final class Server implements AutoCloseable {
                 transport, why -> onHalt(why, onHalt), new WrongTablesFolder(config.dir()),
                 LegacyRules.ALL, ReplaceableParts.standard()));
         this.store = node.store();
+        transport.renewOpenLinksIf(() -> folder.storage().metadata().version() >= RulesVersion.V7);
         this.backups = new BackupService(store, store.committedLog(), loop);
         this.selfChecks = selfChecksOf(store, tls);
         UncountedHeap.countIn(node.memory());

@@ -30,7 +30,8 @@ final class DialHandler extends ByteToMessageDecoder {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         var self = owner.settings().self();
-        var hello = new Hello(Hello.PROTOCOL, Hello.FORMAT, self.cluster(), self.node(),
+        var hello = new Hello(Hello.PROTOCOL, link.isUp() ? Hello.RENEWAL : Hello.FORMAT,
+                self.cluster(), self.node(),
                 link.peer().id(), owner.address());
         var _ = context.writeAndFlush(Unpooled.wrappedBuffer(hello.encode()));
         timer = context.executor().schedule(() -> {

@@ -23,6 +23,8 @@ record Hello(int protocol, int format, ClusterId cluster, NodeId from, NodeId ex
     static final int PROTOCOL = 1;
     /// Version of the messages within the frames.
     static final int FORMAT = 1;
+    /// Stands in place of [#FORMAT] if the connection is to continue an open link.
+    static final int RENEWAL = FORMAT | 0x8000;
 
     /// Magic and protocol version. Their position is the same in every version.
     static final int VERSION_BYTES = 10;
@@ -34,6 +36,10 @@ record Hello(int protocol, int format, ClusterId cluster, NodeId from, NodeId ex
 
     static byte[] magic() {
         return MAGIC.clone();
+    }
+
+    boolean isRenewal() {
+        return format == RENEWAL;
     }
 
     byte[] encode() {

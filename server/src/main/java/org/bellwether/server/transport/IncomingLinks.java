@@ -9,8 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A peer dials again only when its old connection is gone, even if this node has not noticed that
 /// yet. So a newer link replaces the older one, without an event about the peer.
+///
+/// A *renewal* is the exception: its connection takes over after the last message of the old one,
+/// so that none is lost or overtaken. If the old one breaks before that, both close.
 final class IncomingLinks {
     /// Limit for connections in the handshake.
     private static final int HANDSHAKES_MAX = 64;
@@ -64,7 +70,7 @@ final class IncomingLinks {
     /// Closes the links that the security settings do not allow any more.
     void closeRefused() {
         for (var link : links.values())
-            if (link.security.fit() == LinkFit.REFUSED) {
+            if (link.security.isOverdue()) {
                 var _ = link.channel.close();
             }
     }
@@ -96,7 +102,7 @@ final class IncomingLinks {
         if (!hello.cluster().equals(self.cluster())) {
             return "cluster " + hello.cluster() + "; this node is of cluster " + self.cluster();
         }
-        if (hello.format() != Hello.FORMAT) {
+        if (hello.format() != Hello.FORMAT && !hello.isRenewal()) {
             return "format version " + hello.format() + "; this node reads version " + Hello.FORMAT;
         }
         if (hello.from().equals(self.node())) return owner.duplicates().refusalOf(hello);
@@ -109,8 +115,10 @@ final class IncomingLinks {
         if (!members.contains(hello.from())
                 && links.size() >= owner.settings().limits().membersMax())
             return "too many links from nodes that are not members";
-        // A node that was moved has closed its old link, unless its machine died.
         var older = links.get(hello.from());
+        if (hello.isRenewal() && (older == null || older.renewal != null))
+            return "there is no link to renew";
+        // A node that was moved has closed its old link, unless its machine died.
         return older != null && !older.returnAddress.equals(hello.returnAddress())
                 && System.nanoTime() - older.heardNanos < SILENCE_MAX.toNanos()
                         ? DuplicateWatch.refusalOf(hello.from(), older.returnAddress)
@@ -171,6 +179,10 @@ final class IncomingLinks {
         channel.pipeline().addLast(new FrameDecoder(owner.settings().limits().frameBytesMax()),
                 reader);
         channel.pipeline().remove(handshake.handler());
+        if (hello.isRenewal()) {
+            Objects.requireNonNull(links.get(peer)).awaitEnd(reader);
+            return;
+        }
         var older = links.put(peer, reader);
         if (older != null) {
             var _ = older.channel.close();
@@ -184,6 +196,7 @@ final class IncomingLinks {
     }
 
     private void closed(Reader link) {
+        link.cancelRenewal();
         if (links.remove(link.peer, link)) owner.disconnected(link.peer);
     }
 
@@ -194,6 +207,10 @@ final class IncomingLinks {
         private final Address returnAddress;
         private final LinkSecurity security;
         private long heardNanos = System.nanoTime();
+        /// The connection that takes over from this one.
+        private @Nullable Reader renewal;
+        /// The messages that arrived before this connection took over. It stops reading at the first.
+        private final List<PeerMessage> early = new ArrayList<>(0);
 
         Reader(NodeId peer, Channel channel, Address returnAddress, LinkSecurity security) {
             this.security = security;
@@ -202,12 +219,47 @@ final class IncomingLinks {
             this.returnAddress = returnAddress;
         }
 
+        void awaitEnd(Reader next) {
+            renewal = next;
+            var _ = owner.loop().schedule(() -> {
+                if (next.equals(renewal)) cancelRenewal();
+            }, handshakeMax().toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        void cancelRenewal() {
+            if (renewal != null) {
+                var _ = renewal.channel.close();
+            }
+            renewal = null;
+        }
+
+        private void handOver() {
+            var next = renewal;
+            renewal = null;
+            var _ = channel.close();
+            if (next == null || !next.channel.isActive()) return;
+            links.put(peer, next);
+            next.early.forEach(message -> owner.received(peer, message));
+            next.early.clear();
+            next.channel.config().setAutoRead(true);
+        }
+
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            var current = links.get(peer);
+            if (current != null && equals(current.renewal)) {
+                early.add((PeerMessage) message);
+                channel.config().setAutoRead(false);
+                return;
+            }
             // Messages from a link that was replaced are too late.
-            if (!equals(links.get(peer))) return;
+            if (!equals(current)) return;
             heardNanos = System.nanoTime();
-            owner.received(peer, (PeerMessage) message);
+            if (message instanceof PeerMessage.LinkRenewed) {
+                handOver();
+            } else {
+                owner.received(peer, (PeerMessage) message);
+            }
         }
 
         @Override

@@ -1,6 +1,7 @@
 package org.bellwether.server.transport;
 
 import io.netty.channel.Channel;
+import java.time.Duration;
 import javax.net.ssl.SSLSession;
 import org.bellwether.api.NodeId;
 import org.bellwether.frontend.tls.NodeTls;
@@ -11,11 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares one open link with the cluster's security settings, which can change while it is open.
 final class LinkSecurity {
+    /// A rotation waits only for the links of one node, so others may still need their renewal.
+    private static final Duration REFUSED_MAX = Duration.ofSeconds(3);
+
     private final NodeTls tls;
     private final @Nullable SSLSession session;
     /// The signatures are checked once for each change of the settings.
     private @Nullable TlsContexts checkedWith;
     private LinkFit fit = LinkFit.CURRENT;
+    private long allowedNanos = System.nanoTime();
 
     /// @param channel has completed its handshake
     LinkSecurity(NodeTls tls, Channel channel) {
@@ -30,6 +35,13 @@ final class LinkSecurity {
             fit = current.fitOf(session);
         }
         return fit;
+    }
+
+    /// Whether the settings refuse the link, and its time for a renewal is over. Called regularly.
+    boolean isOverdue() {
+        long now = System.nanoTime();
+        if (fit() != LinkFit.REFUSED) allowedNanos = now;
+        return now - allowedNanos > REFUSED_MAX.toNanos();
     }
 
     /// Whether the other side has a certificate of the cluster's authority, or the cluster has no authority.

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
@@ -45,8 +46,8 @@ import org.slf4j.LoggerFactory;
 /// keep.
 ///
 /// In a secure cluster both sides of a link show a certificate with their ID. When the security
-/// settings change, links are dialed again one at a time, so that no majority loses the leader at
-/// once.
+/// settings change, links move to new connections one at a time, unnoticed by the node. Under older
+/// rules, they close and are dialed again.
 public final class NettyTransport implements Transport {
     /// Limit for each side of the handshake.
     private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(5);
@@ -71,6 +72,7 @@ public final class NettyTransport implements Transport {
     // The following fields are used only on the event loop.
     private @Nullable Receiver receiver;
     private boolean closed;
+    private BooleanSupplier peersKnowRenewals = () -> true;
     private final Map<NodeId, OutgoingLink> outgoing = new LinkedHashMap<>();
     /// Links to nodes outside the membership. Each is kept while that node has a link to this one.
     private final Set<NodeId> unlistedNodes = new HashSet<>();
@@ -175,6 +177,15 @@ public final class NettyTransport implements Transport {
         checkLinks();
     }
 
+    /// Sets what tells whether all peers understand [Hello#RENEWAL]. Called before [#start].
+    public void renewOpenLinksIf(BooleanSupplier condition) {
+        peersKnowRenewals = condition;
+    }
+
+    boolean peersKnowRenewals() {
+        return peersKnowRenewals.getAsBoolean();
+    }
+
     /// Closes the links that the security settings refuse, and renews one that is outdated.
     private void checkLinks() {
         if (closed) return;
@@ -182,7 +193,9 @@ public final class NettyTransport implements Transport {
         boolean hasRenewed = false;
         for (var link : outgoing.values()) {
             var fit = link.fit();
-            if (fit == LinkFit.REFUSED) {
+            if (link.isOverdue()) {
+                link.disconnect();
+            } else if (fit == LinkFit.REFUSED) {
                 link.renew();
             } else if (fit == LinkFit.OUTDATED && !hasRenewed && link.mayRenew()) {
                 hasRenewed = true;

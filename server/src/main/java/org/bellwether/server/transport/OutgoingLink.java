@@ -8,6 +8,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Objects;
@@ -17,6 +18,8 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.frontend.tls.TlsContexts.LinkFit;
 import org.bellwether.transport.Frame;
+import org.bellwether.transport.PeerCodec;
+import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// WAITING → DIALING      the back-off is over, or the peer has just dialed this node
 /// DIALING → UP           the peer accepted the link
 /// DIALING → WAITING      no answer, or a refusal
-/// UP → CLOSING           a limit was exceeded, or the security settings have changed
+/// UP → UP                a connection with the present security settings has taken over
+/// UP → CLOSING           a limit was exceeded, or the link cannot be renewed
 /// UP, CLOSING → WAITING  the connection closed; the last messages may be lost
 /// any → CLOSED           the link is not needed any more
 /// ```
@@ -61,6 +65,9 @@ final class OutgoingLink {
 
     private State state = State.WAITING;
     private @Nullable Channel channel;
+    /// The second connection of a renewal: the new one until the peer accepts it, and then the old
+    /// one until the peer has read it to its end.
+    private @Nullable Channel spare;
     private @Nullable SendBuffer sendBuffer;
     private @Nullable Future<?> timer;
     private @Nullable LinkSecurity security;
@@ -68,6 +75,7 @@ final class OutgoingLink {
     /// need a plain link to learn the security settings.
     private boolean hasTlsFailed;
     private int renewals;
+    private long renewedNanos;
     private final long createdNanos = System.nanoTime();
     private boolean wasEverUp;
     private long upSinceNanos;
@@ -118,7 +126,11 @@ final class OutgoingLink {
     }
 
     private void connect(InetSocketAddress address) {
-        if (state != State.DIALING) return;
+        if (state == State.DIALING) channel = open(address);
+    }
+
+    /// Returns null if the attempt has failed at once.
+    private @Nullable Channel open(SocketAddress address) {
         var bootstrap = new Bootstrap().group(owner.loop())
                 .channelFactory(owner.sockets()).option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
@@ -136,10 +148,9 @@ final class OutgoingLink {
         if (connecting.isDone() && !connecting.isSuccess()) {
             // No socket was created, so no close event will follow.
             onDialFailed(reasonOf(connecting.cause()));
-            return;
+            return null;
         }
         var dialed = connecting.channel();
-        channel = dialed;
         owner.track(dialed);
         connecting.addListener(done -> {
             if (!done.isSuccess()) reportUnreachable(reasonOf(done.cause()));
@@ -147,11 +158,12 @@ final class OutgoingLink {
         // Runs later, because the close may happen within a send, while the node handles an
         // event.
         dialed.closeFuture().addListener(_ -> owner.loop().execute(() -> onClosed(dialed)));
+        return dialed;
     }
 
     private void addTls(Channel made) {
         var tls = owner.settings().tls().current();
-        boolean staysPlain = tls == null || hasTlsFailed && !tls.isRequired();
+        boolean staysPlain = tls == null || hasTlsFailed && !tls.isRequired() && !isUp();
         hasTlsFailed = false;
         if (tls != null && !staysPlain)
             made.pipeline().addLast(tls.dial().newHandler(made.alloc()));
@@ -169,13 +181,48 @@ final class OutgoingLink {
         return isUp() ? Objects.requireNonNull(security).fit() : null;
     }
 
-    boolean mayRenew() {
-        return System.nanoTime() - upSinceNanos >= STABLE_AFTER.toNanos() << renewals;
+    /// See [LinkSecurity#isOverdue].
+    boolean isOverdue() {
+        return isUp() && Objects.requireNonNull(security).isOverdue();
     }
 
-    /// Closes the connection, and dials again with the present security settings.
+    boolean mayRenew() {
+        return spare == null && System.nanoTime() - renewedNanos >= STABLE_AFTER.toNanos() << renewals;
+    }
+
+    /// Dials again with the present security settings. The old connection serves meanwhile.
     void renew() {
+        var current = Objects.requireNonNull(channel);
+        if (spare != null || !current.isActive()) return;
         renewals = Math.min(renewals + 1, RENEWAL_DOUBLINGS_MAX);
+        renewedNanos = System.nanoTime();
+        if (owner.peersKnowRenewals()) {
+            spare = open(current.remoteAddress());
+        } else {
+            disconnect();
+        }
+    }
+
+    /// The peer holds back the messages of the new connection until the old one has ended.
+    private void moveTo(Channel renewed) {
+        var old = Objects.requireNonNull(sendBuffer);
+        old.add(PeerCodec.encode(new PeerMessage.LinkRenewed()));
+        old.flush();
+        old.drop();
+        spare = channel;
+        channel = renewed;
+    }
+
+    private void closeSpare() {
+        if (spare != null) {
+            var _ = spare.close();
+        }
+        spare = null;
+    }
+
+    /// Closes the connection, and dials again.
+    void disconnect() {
+        closeSpare();
         state = State.CLOSING;
         if (channel != null) {
             var _ = channel.close();
@@ -190,16 +237,19 @@ final class OutgoingLink {
 
     /// The peer accepted the link.
     void onWelcome(Channel dialed, LinkSecurity ofLink) {
-        if (state != State.DIALING) return;
+        boolean isRenewal = dialed.equals(spare);
+        if (!isRenewal && (state != State.DIALING || !dialed.equals(channel))) return;
+        if (isRenewal) moveTo(dialed);
         security = ofLink;
         if (ofLink.fit() == LinkFit.CURRENT) renewals = 0;
         state = State.UP;
         wasEverUp = true;
         upSinceNanos = System.nanoTime();
+        renewedNanos = upSinceNanos;
         lastError = "";
         sendBuffer = new SendBuffer(dialed);
         log.debug("Link to {} at {} is up", peer.name(), peer.peer());
-        owner.opened(peer.id());
+        if (!isRenewal) owner.opened(peer.id());
     }
 
     private void reportUnreachable(String reason) {
@@ -212,8 +262,8 @@ final class OutgoingLink {
     void reportError(String reason) {
         if (state == State.CLOSED || reason.equals(lastError)) return;
         lastError = reason;
-        owner.warn("No link to node " + peer.name() + " at " + peer.peer() + ": " + reason
-                + "; retrying");
+        owner.warn((spare == null ? "No link" : "No renewed link") + " to node " + peer.name()
+                + " at " + peer.peer() + ": " + reason + "; retrying");
     }
 
     /// @return whether the link must be flushed, and the caller does not know that yet
@@ -273,17 +323,15 @@ final class OutgoingLink {
     }
 
     private void abort(String reason) {
-        state = State.CLOSING;
         owner.warn("Link to node " + peer.name() + " is closed: " + reason);
-        if (channel != null) {
-            var _ = channel.close();
-        }
+        disconnect();
     }
 
     /// Closes the link for good. Reports lost messages, as after any other end of a connection.
     void close() {
         boolean wasUp = wasUp();
         state = State.CLOSED;
+        closeSpare();
         if (timer != null) timer.cancel(false);
         if (sendBuffer != null) sendBuffer.drop();
         sendBuffer = null;
@@ -300,11 +348,13 @@ final class OutgoingLink {
 
     private void onDialFailed(String reason) {
         reportUnreachable(reason);
-        waitAndDial();
+        if (state == State.DIALING) waitAndDial();
     }
 
     private void onClosed(Channel closed) {
+        if (closed.equals(spare)) spare = null;
         if (!closed.equals(channel)) return;
+        closeSpare();
         boolean wasUp = wasUp();
         channel = null;
         if (sendBuffer != null) sendBuffer.drop();

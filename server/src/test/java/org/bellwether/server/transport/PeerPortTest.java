@@ -1,6 +1,7 @@
 package org.bellwether.server.transport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -31,6 +32,8 @@ import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Connects plain sockets to the peer port, or answers a node with them, and breaks the protocol.
 class PeerPortTest {
@@ -86,6 +89,45 @@ class PeerPortTest {
             node.await("connected 2");
             assertEquals(1, node.count("connected 2"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRenewalTakesOverOnlyAtTheOrderlyEndOfItsLink(boolean isOrderly) throws Exception {
+        var renewal = new Hello(1, Hello.RENEWAL, TestNode.CLUSTER, TestNode.id(2), TestNode.id(1),
+                BACK);
+        try (var node = new TestNode(loops, 1)) {
+            node.connect(node.member(), member(2));
+            assertEquals("there is no link to renew", greet(node, renewal));
+            try (var old = welcomed(node, hello(2, 1)); var renewed = welcomed(node, renewal)) {
+                send(renewed, TestNode.say(2));
+                send(old, TestNode.say(1));
+                node.await("2 says 1");
+                if (isOrderly) {
+                    send(old, new PeerMessage.LinkRenewed());
+                    node.await("2 says 2");
+                }
+                old.shutdownOutput();
+                assertEquals(0, answer(isOrderly ? old : renewed).length);
+                var last = isOrderly ? "2 says 2" : "disconnected 2";
+                node.await(last);
+                assertEquals(List.of("connected 2", "2 says 1", last), node.seen().stream()
+                        .filter(event -> !event.startsWith("warning")).toList());
+            }
+        }
+    }
+
+    private static Socket welcomed(TestNode node, Hello hello) throws IOException {
+        var caller = call(node);
+        caller.getOutputStream().write(hello.encode());
+        byte[] welcome = HandshakeReply.welcome().encode();
+        assertArrayEquals(welcome, caller.getInputStream().readNBytes(welcome.length));
+        return caller;
+    }
+
+    private static void send(Socket caller, PeerMessage message) throws IOException {
+        var frame = PeerCodec.encode(message);
+        caller.getOutputStream().write(frame.head(), 0, frame.headBytes());
     }
 
     @Test

@@ -1,11 +1,13 @@
 package org.bellwether.server.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
@@ -19,6 +21,9 @@ import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.log.Identity;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Links between the nodes of a secure cluster, and what cannot become one.
 class PeerTlsTest {
@@ -188,6 +193,38 @@ class PeerTlsTest {
             holder.await("disconnected 1");
             one.awaitWarning("the certificate is not of this cluster");
             assertEquals(1, one.count("connected 2"));
+        }
+    }
+
+    /// A node can learn of both steps of a rotation before it has renewed a link.
+    @Timeout(120)
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void renewalLosesNoMessageAndCausesNoEvent(boolean keepsOldAuthority) throws IOException {
+        try (var one = node(1, OURS); var other = node(2, OURS)) {
+            link(one, other);
+            awaitSecureLinks(one, other);
+            awaitSecureLinks(other, one);
+            other.forget();
+            for (var node : List.of(one, other)) {
+                tls(node).update(
+                        keepsOldAuthority ? settings(true, OURS, OTHER) : settings(true, OTHER),
+                        NOW);
+            }
+            var expected = new ArrayList<String>();
+            for (int afterwards = 0; afterwards < 100;) {
+                one.send(other.id, TestNode.say(expected.size()));
+                expected.add("1 says " + expected.size());
+                if (other.loop.submit(() -> other.transport.isSecurelyLinked(one.id))
+                        .syncUninterruptibly().getNow())
+                    afterwards++;
+            }
+            other.await(expected.getLast());
+            assertIterableEquals(expected,
+                    other.seen().stream().filter(event -> !event.startsWith("warning")).toList());
+            one.onLoop(one.transport::close);
+            other.await("disconnected 1");
+            other.await("undelivered 1");
         }
     }
 
