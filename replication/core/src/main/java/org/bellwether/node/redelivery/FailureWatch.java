@@ -25,7 +25,7 @@ public final class FailureWatch {
     private final NodeContext context;
     /// When each member was last heard, unless it has stopped or failed.
     private final Map<NodeId, Long> heardNanos = new TreeMap<>();
-    /// Since when members are silent that a proxy may still use.
+    /// Since when members are silent.
     private final Map<NodeId, Long> silentNanos = new TreeMap<>();
     /// Members that have announced their stop, or have lost their link.
     private final Set<NodeId> gone = new TreeSet<>();
@@ -87,8 +87,13 @@ public final class FailureWatch {
                 silentNanos.remove(id);
         });
         heardNanos.keySet().removeAll(silentNanos.keySet());
-        silentNanos.values().removeIf(since -> nowNanos - since >= SILENT_AFTERMATH_NANOS);
-        if (!silentNanos.isEmpty()) noteFailure();
+        silentNanos.entrySet()
+                .removeIf(each -> !isMember(each.getKey()) && !mayGetClients(each.getValue()));
+        if (silentNanos.values().stream().anyMatch(this::mayGetClients)) noteFailure();
+    }
+
+    private boolean mayGetClients(long silentSinceNanos) {
+        return nowNanos - silentSinceNanos < SILENT_AFTERMATH_NANOS;
     }
 
     /// Called in place of [#observe] while redelivery is off.
@@ -102,6 +107,7 @@ public final class FailureWatch {
         return core != null && core.membership().find(id) != null;
     }
 
+    /// The link of a frozen or powerless machine stays open.
     boolean isReachable(NodeId peer) {
         return linked.contains(peer) && !silentNanos.containsKey(peer);
     }
