@@ -174,6 +174,9 @@ class SeveralNodesTest {
         assertTrue(String.valueOf(client.say("INFO stats")).contains("confirmed_pops:1"));
         waiting.assertEnded();
         connect(leader).line("RPOP jobs").assertEnded();
+        client.say("RPUSH jobs two");
+        connect(leader).send("EVAL", "return redis.call('rpop', 'jobs')", "0").assertEnded();
+        assertEquals("two", client.say("BRPOPLPUSH jobs returned 20"));
 
         replicas.getFirst().stop();
         cluster.start(replicas.getFirst().self);

@@ -64,7 +64,7 @@ public final class ClientDismissal {
         return dismissesWorkers || isNodeGoing || isQuorumEnding();
     }
 
-    private boolean isQuorumEnding() {
+    boolean isQuorumEnding() {
         var redelivery = respNode.redelivery();
         return redelivery != null && redelivery.stops().endsQuorum();
     }

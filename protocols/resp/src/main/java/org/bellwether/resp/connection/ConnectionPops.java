@@ -165,7 +165,10 @@ final class ConnectionPops {
                 || !delivery.answered(request.outcome(), bytes))
             return false;
         if (request.hasEffectsInReply()) poppingProgram = identityOf(request);
-        if (isSilent || isClientGone) {
+        // Only its reply shows that a new connection's program is a pop.
+        boolean isTooLate = server.dismissal().isQuorumEnding();
+        if (isTooLate) connection.endSilently();
+        if (isSilent || isClientGone || isTooLate) {
             delivery.abandon();
             return true;
         }
