@@ -187,7 +187,8 @@ final class OutgoingLink {
     }
 
     boolean mayRenew() {
-        return spare == null && System.nanoTime() - renewedNanos >= STABLE_AFTER.toNanos() << renewals;
+        return spare == null
+                && System.nanoTime() - renewedNanos >= STABLE_AFTER.toNanos() << renewals;
     }
 
     /// Dials again with the present security settings. The old connection serves meanwhile.
