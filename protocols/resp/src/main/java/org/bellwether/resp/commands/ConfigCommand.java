@@ -28,7 +28,6 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.connection.RespNode;
 import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.RespRequest;
@@ -184,7 +183,7 @@ final class ConfigCommand {
                 throw new CommandError(failed(setting.word(),
                         Capability.CLUSTER_SETTINGS.isIn(node.store())
                                 ? "it cannot be changed inside a transaction"
-                                : "this needs version " + RulesVersion.neededBy(setting)
+                                : "this needs version " + Capability.versionWith(setting)
                                         + " of the cluster's rules; see `bell upgrade`"));
             }
         });
