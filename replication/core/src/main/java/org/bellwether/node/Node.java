@@ -33,6 +33,8 @@ import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderPreference;
 import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.membership.PendingTransfers;
+import org.bellwether.node.queues.QueueMonitor;
+import org.bellwether.node.queues.QueueReports;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.redelivery.RedeliveryParts;
@@ -99,6 +101,7 @@ public final class Node {
     private final MessageDelivery messages;
     private final Broadcast broadcast;
     private final Redelivery redelivery;
+    private final QueueMonitor queues = new QueueMonitor();
     private final NodeStore store;
     private final LeaderPreference preference;
 
@@ -201,6 +204,10 @@ public final class Node {
 
     public Redelivery redelivery() {
         return redelivery;
+    }
+
+    public QueueReports queues() {
+        return queues;
     }
 
     // Life cycle.

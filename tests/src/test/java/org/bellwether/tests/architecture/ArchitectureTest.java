@@ -168,7 +168,8 @@ class ArchitectureTest {
             module("node.redelivery").uses("node.context", "node.config", "node.loop", "transport",
                     "machine", "machine.call", "machine.keyspace", "request", "fields", "storage",
                     "raft", "api").outside(JDK),
-            module("node").uses("memory").uses("node.watches", "node.redelivery")
+            module("node.queues").uses("api").outside(JDK),
+            module("node").uses("memory").uses("node.watches", "node.redelivery", "node.queues")
                     .uses("request", "node.waits", "node.writes", "node.reads", "node.membership",
                             "node.state", "node.log", "node.requests", "node.context",
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",

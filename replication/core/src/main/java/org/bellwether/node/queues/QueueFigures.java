@@ -1,0 +1,38 @@
+package org.bellwether.node.queues;
+
+import java.time.Duration;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// One queue as the leader sees it. Counts and times begin anew with each leader.
+///
+/// @param type          `list`, `zset` or `stream`
+/// @param length        of a stream: the entries that its slowest group has not been given
+/// @param waiting       the workers in the whole cluster that are blocked on it, or on its wake-up
+///                      key
+/// @param pops          the elements that workers have taken
+/// @param popsPerSecond over about the last minute
+/// @param sinceLastPop  null if this leader has seen no pop
+/// @param sinceWorker   since a worker has popped, waited or polled; at most since this leader's
+///                      election
+/// @param redelivered   the elements that redelivery has put back
+/// @param lengths       earlier lengths, oldest first and [#HISTORY_STEP] apart
+/// @param isEstablished false while it may be a short-lived list of replies, which deserves neither
+///                      a metric nor a warning
+public record QueueFigures(int database, Bytes key, String type, long length, int waiting,
+        long pops, double popsPerSecond, @Nullable Duration sinceLastPop, Duration sinceWorker,
+        long redelivered, List<Long> lengths, Protection protection, boolean isEstablished) {
+    public static final Duration HISTORY_STEP = Duration.ofSeconds(10);
+
+    /// What saves a job whose reply is lost with a node.
+    public enum Protection {
+        REDELIVERY,
+        /// The library keeps its own record of the job, or the key only wakes workers up.
+        LIBRARY,
+        /// Nothing, because of the setting `redeliver-exclude`.
+        EXCLUDED,
+        /// Nothing.
+        NONE
+    }
+}

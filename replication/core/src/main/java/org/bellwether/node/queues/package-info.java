@@ -1,0 +1,5 @@
+/// What the cluster knows of the lists, sorted sets and streams from which workers take jobs.
+@NullMarked
+package org.bellwether.node.queues;
+
+import org.jspecify.annotations.NullMarked;
