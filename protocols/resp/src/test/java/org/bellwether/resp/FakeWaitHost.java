@@ -32,7 +32,7 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
         var waits = new Waits(new WaitParts(self, this, new NettyLoop(loop), machine, config,
                 store.limits(),
                 new SentRequests(self, config, Limits.DEFAULT, new UnknownOutcomes(), 1),
-                () -> false));
+                () -> false, _ -> {}));
         var _ = loop.scheduleAtFixedRate(waits::onTick, 0, config.tick().toMillis(),
                 TimeUnit.MILLISECONDS);
         return waits;

@@ -18,6 +18,7 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.memory.MemoryUse;
@@ -34,6 +35,7 @@ import org.bellwether.node.membership.LeaderPreference;
 import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.membership.PendingTransfers;
 import org.bellwether.node.queues.QueueMonitor;
+import org.bellwether.node.queues.QueueParts;
 import org.bellwether.node.queues.QueueReports;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.redelivery.Redelivery;
@@ -101,7 +103,7 @@ public final class Node {
     private final MessageDelivery messages;
     private final Broadcast broadcast;
     private final Redelivery redelivery;
-    private final QueueMonitor queues = new QueueMonitor();
+    private final QueueMonitor queues;
     private final NodeStore store;
     private final LeaderPreference preference;
 
@@ -150,9 +152,12 @@ public final class Node {
         this.grace = new PauseGrace(settings.cluster());
         var sent = new SentRequests(self, settings.cluster(), limits, unknown,
                 platform.firstRequestId());
+        this.queues = new QueueMonitor(
+                new QueueParts(limits, platform, local, context, this::callsWaitingFor));
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), new ReadsOfWrites(),
-                replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction());
+                replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
+                queues);
         this.longValues = new LongValueWrites(limits, loop, platform.random(), local, this::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
@@ -168,7 +173,7 @@ public final class Node {
                 this::store);
         this.waits = new Waits(
                 new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
-                        limits, sent, () -> grace.isActive(loop.nanoTime())));
+                        limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait));
         this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
             writes.postpone(nanos);
             longValues.postpone(nanos);
@@ -245,7 +250,7 @@ public final class Node {
         logWriter.start(space, driver);
         parts.transport().start(new PeerReceiver(self, context, driver, cluster, writes,
                 maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays,
-                parts.state().machine(), redelivery.failures(), redelivery.stops()));
+                parts.state().machine(), queues, redelivery.failures(), redelivery.stops()));
         cluster.follow(core.membership());
         loop.schedule(config.tick(), this::tick);
         started.run();
@@ -326,6 +331,7 @@ public final class Node {
             terms.close(outcome);
             writes.close(why);
             waits.close(why);
+            queues.close(why);
             longValues.close(outcome);
             maintenance.close(outcome);
         }
@@ -415,6 +421,10 @@ public final class Node {
 
     private boolean apply(Entry entry) {
         return applier.apply(entry);
+    }
+
+    private int callsWaitingFor(Location key) {
+        return waits.countFor(key);
     }
 
     private void snapshotInstalled(SnapshotHead head) {
@@ -572,6 +582,7 @@ public final class Node {
         cluster.onTick(raft());
         driver().onTick();
         terms.onTick(raft());
+        queues.onTick();
         writes.onTick(raft(), terms.leading());
         maintenance.eviction().onTick(raft());
         waits.onTick();

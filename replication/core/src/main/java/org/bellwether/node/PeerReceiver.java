@@ -8,6 +8,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.MemberHeaps;
+import org.bellwether.node.queues.QueueMonitor;
 import org.bellwether.node.redelivery.FailureWatch;
 import org.bellwether.node.redelivery.PlannedStops;
 import org.bellwether.node.state.ClusterTime;
@@ -23,7 +24,7 @@ import org.bellwether.transport.Transport;
 record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, ClusterMonitor cluster,
         Writes writes, StateMaintenance maintenance, TermChanges terms, ClusterTime time,
         Broadcast broadcast, Waits waits, PeerSender sender, MessageAssembler assembler,
-        MemberHeaps heaps, WriteDelays delays, Machine machine,
+        MemberHeaps heaps, WriteDelays delays, Machine machine, QueueMonitor queues,
         FailureWatch failures, PlannedStops stops) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
@@ -50,6 +51,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                 case PeerMessage.PublishedCount count -> broadcast.received(from, count);
                 case PeerMessage.Notice notice -> broadcast.received(from, notice);
                 case PeerMessage.KeysRead report -> maintenance.eviction().uses().received(report);
+                case PeerMessage.OfQueues about -> queues.received(from, about);
                 case PeerMessage.OfWaits about -> waits.received(from, about);
                 case PeerMessage.OfSnapshot part -> maintenance.received(from, part);
                 case PeerMessage.PieceOffer offer -> assembler.received(from, offer);

@@ -67,6 +67,8 @@ public final class PeerCodec {
     static final int PUBLISHED_COUNT = 61;
     static final int LINK_RENEWED = 62;
     static final int PLANNED_STOP = 63;
+    static final int QUEUES_REQUEST = 64;
+    static final int QUEUES_REPLY = 65;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -166,6 +168,10 @@ public final class PeerCodec {
                 yield finish(out, List.of());
             }
             case PeerMessage.Notice(var content) -> withPayload(begin(32).u8(NOTICE), content);
+            case PeerMessage.QueuesRequest(long id) ->
+                finish(begin(32).u8(QUEUES_REQUEST).i64(id), List.of());
+            case PeerMessage.QueuesReply(long id, var report) ->
+                withPayload(begin(32).u8(QUEUES_REPLY).i64(id), report);
             case PeerMessage.KeysRead(var hashes) -> withPayload(begin(32).u8(KEYS_READ), hashes);
             case PeerMessage.LeaseTimes leases -> encodeLeaseTimes(leases);
             case PeerMessage.LinkRenewed _ -> finish(begin(32).u8(LINK_RENEWED), List.of());
@@ -332,6 +338,8 @@ public final class PeerCodec {
             case REQUEST_DROPPED -> new PeerMessage.RequestDropped();
             case LEADER_STRAINED -> new PeerMessage.LeaderStrained();
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));
+            case QUEUES_REQUEST -> new PeerMessage.QueuesRequest(in.i64());
+            case QUEUES_REPLY -> new PeerMessage.QueuesReply(in.i64(), readPayload(in, payloads));
             case LEADER_BUSY -> new PeerMessage.LeaderBusy(in.i32());
             default ->
                 new PeerMessage.Consensus(MessageFields.read(type, in, payloads));

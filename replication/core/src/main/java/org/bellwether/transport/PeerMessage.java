@@ -138,6 +138,15 @@ public sealed interface PeerMessage {
     /// @param hashes four bytes for each read
     record KeysRead(byte[] hashes) implements PeerMessage {}
 
+    /// Messages about the figures of job queues. They are sent only under version 7 of the rules.
+    sealed interface OfQueues extends PeerMessage {}
+
+    /// Asks the leader for its report.
+    record QueuesRequest(long id) implements OfQueues {}
+
+    /// @param id of the request
+    record QueuesReply(long id, byte[] report) implements OfQueues {}
+
     /// Messages about calls that wait for elements (ADR 17). They are sent only under version 4 of the state machine's rules.
     sealed interface OfWaits extends PeerMessage {}
 

@@ -114,6 +114,8 @@ final class RandomMessages {
         all.add(new PeerMessage.LeaseTimes(7, List.of(new PeerMessage.LeaseTime(-3, 2, 9_000))));
         all.add(new PeerMessage.Notice(new byte[]{(byte) random.nextInt()}));
         all.add(new PeerMessage.KeysRead(new byte[Integer.BYTES * random.nextInt(9)]));
+        all.add(new PeerMessage.QueuesRequest(random.nextLong()));
+        all.add(new PeerMessage.QueuesReply(random.nextLong(), new byte[random.nextInt(9)]));
         all.add(new PeerMessage.SnapshotGone(random.nextLong()));
         return all;
     }

@@ -516,6 +516,11 @@ public final class Machine implements ChangeFeed {
         return runner(TurnBudget.unlimited()).scope(applied, database, new Work(Long.MAX_VALUE));
     }
 
+    /// Like [#inspect(int)], for a view. The scope may block, and any thread can use it.
+    public CommandScope inspect(ViewKeyspace view, int database) {
+        return runner(TurnBudget.unlimited()).scope(view, database, new Work(Long.MAX_VALUE));
+    }
+
     private CallRunner runner(TurnBudget budget) {
         return new CallRunner(calls, limits, budget);
     }

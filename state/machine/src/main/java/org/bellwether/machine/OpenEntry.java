@@ -13,6 +13,7 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.HiddenChanges;
 import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.keyspace.StoredKey;
@@ -20,6 +21,7 @@ import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
+import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
@@ -46,6 +48,7 @@ public final class OpenEntry {
     private final Stamp now;
     private final WriteLimits limits;
     private final WriteHost host;
+    private final PollFinder pollFinder;
     private final Journal journal;
     private final ChangedKeyspace keyspace;
     private final CommandExecutor execution;
@@ -78,6 +81,7 @@ public final class OpenEntry {
         this.now = EntryClocks.after(start.rows(), stamp, before.version());
         this.limits = limits;
         this.host = host;
+        this.pollFinder = new PollFinder(now);
         this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());
         this.journal = new Journal(limits.pieceBytes());
         this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
@@ -183,6 +187,15 @@ public final class OpenEntry {
         }
     }
 
+    /// Stores what the leader knows of a queue. No write may follow in this entry.
+    ///
+    /// @param content empty to forget the queue
+    public void noteQueue(Location key, Bytes content) {
+        host.budget().suspend();
+        journal.beginWrite(Integer.MAX_VALUE, Integer.MAX_VALUE);
+        execution.keys().apply(new Mutation.NoteQueue(key, content));
+    }
+
     /// Reports the keys of the following writes. Only for an entry that is made on the loop.
     public void noteKeysIn(UsedKeys used) {
         usedKeys = used;
@@ -190,6 +203,12 @@ public final class OpenEntry {
 
     void onStep(StoreRequest step) {
         if (usedKeys != null) usedKeys.note(step);
+        pollFinder.onStep(0, step);
+    }
+
+    /// Returns the polls of the last write. The list is valid until the next one.
+    public List<Poll> polls() {
+        return pollFinder.polls();
     }
 
     /// Whether the last write has added data, and not only removed, renamed or timed keys.
@@ -210,6 +229,7 @@ public final class OpenEntry {
         takes = List.of();
         host.budget().renew();
         programBytes = 0;
+        pollFinder.clear();
     }
 
     /// Sets the memory of the running script or transaction, beside its changes.

@@ -114,6 +114,11 @@ public final class RedisCommands implements CallTable {
     }
 
     @Override
+    public long streamBacklog(CommandScope scope, Bytes key) {
+        return StreamWaits.backlog(scope, key);
+    }
+
+    @Override
     public long undeliveredEntries(CommandScope scope, Bytes key, Bytes group) {
         return StreamWaits.undelivered(scope, key, group);
     }

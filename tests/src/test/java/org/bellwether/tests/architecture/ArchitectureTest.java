@@ -154,7 +154,7 @@ class ArchitectureTest {
                             "node.loop", "machine",
                             "machine.keyspace", "machine.tree", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.writes").uses("memory").uses("node.state")
+            module("node.writes").uses("memory").uses("node.state", "node.queues")
                     .uses("request", "machine.call", "node.membership", "node.requests",
                             "node.context", "node.config",
                             "node.loop", "transport", "machine", "machine.keyspace", "machine.tree",
@@ -168,7 +168,9 @@ class ArchitectureTest {
             module("node.redelivery").uses("node.context", "node.config", "node.loop", "transport",
                     "machine", "machine.call", "machine.keyspace", "request", "fields", "storage",
                     "raft", "api").outside(JDK),
-            module("node.queues").uses("api").outside(JDK),
+            module("node.queues").uses("node.state", "node.context", "node.loop", "transport",
+                    "machine", "machine.call", "machine.keyspace", "machine.scope", "machine.tree",
+                    "request", "storage", "memory", "fields", "raft", "api").outside(JDK, SLF4J),
             module("node").uses("memory").uses("node.watches", "node.redelivery", "node.queues")
                     .uses("request", "node.waits", "node.writes", "node.reads", "node.membership",
                             "node.state", "node.log", "node.requests", "node.context",

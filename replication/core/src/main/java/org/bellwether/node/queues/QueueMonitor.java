@@ -1,17 +1,105 @@
 package org.bellwether.node.queues;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.bellwether.api.NodeId;
+import org.bellwether.machine.OpenEntry;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.scope.Poll;
+import org.bellwether.memory.MemoryUse;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
 
-/// Follows the cluster's queues.
+/// Learns which keys are queues from what workers do, for operators and for eviction. Only the
+/// leader sees all pops and waits, so it keeps the [QueueTable], and other nodes ask it. It stores
+/// a [QueueNote] for each queue, so that the next leader knows those whose workers are down.
+///
+/// Used on the loop only.
 public final class QueueMonitor implements QueueReports {
+    private final QueueParts parts;
+    private final QueueQuestions questions;
+    private @Nullable QueueSurvey lastSurvey;
+
+    public QueueMonitor(QueueParts parts) {
+        this.parts = parts;
+        this.questions = new QueueQuestions(parts);
+        parts.context().memory().count(MemoryUse.INDEXES,
+                () -> lastSurvey == null ? 0 : lastSurvey.table.bytes());
+    }
+
+    /// Returns the survey of this term; null unless this node leads and executes the writes.
+    private @Nullable QueueSurvey survey() {
+        var core = parts.context().core();
+        if (core == null || !core.leads() || parts.state().machine().version() < RulesVersion.V5) {
+            lastSurvey = null;
+        } else if (lastSurvey == null || lastSurvey.start.term() != core.term()) {
+            lastSurvey = new QueueSurvey(parts, core, questions);
+        }
+        return lastSurvey;
+    }
+
+    public void onTick() {
+        var survey = survey();
+        if (survey != null) survey.onTick();
+        questions.expire();
+    }
+
+    /// Notes the takes and the polls of the entry's last write.
+    public void onWrite(OpenEntry entry) {
+        var takes = entry.takes();
+        var survey = takes.isEmpty() && entry.polls().isEmpty() ? null : survey();
+        if (survey == null) return;
+        for (var take : takes)
+            survey.table.onTake(take);
+        for (var poll : entry.polls())
+            survey.table.onPoll(poll, !takes.isEmpty() || !entry.hasChanged());
+    }
+
+    /// Notes that a blocking call has reached the leader.
+    public void onWait(Poll poll) {
+        var survey = survey();
+        if (survey != null) survey.table.onPoll(poll, true);
+    }
+
+    /// Returns a test for the keys that are queues, which stays current for this term; null until
+    /// this node leads and has loaded the queues of earlier leaders.
+    public @Nullable Predicate<Location> knownQueues() {
+        var survey = survey();
+        return survey == null || !survey.isLoaded() ? null : survey.table::contains;
+    }
+
+    /// Whether [#saveIn] has work.
+    public boolean hasUnsaved() {
+        var survey = survey();
+        return survey != null && survey.table.hasUnsaved() && survey.isLoaded()
+                && parts.isUpgraded();
+    }
+
+    /// Adds some changed notes to the end of an entry.
+    public void saveIn(OpenEntry entry) {
+        if (hasUnsaved()) Objects.requireNonNull(lastSurvey).table.saveIn(entry);
+    }
+
     @Override
     public void fetch(Consumer<QueueReport> done) {
-        done.accept(new QueueReport.Listed(latest(), 0));
+        questions.ask(done);
     }
 
     @Override
     public List<QueueFigures> latest() {
-        return List.of();
+        var survey = survey();
+        return survey == null ? List.of() : survey.table.report(parts.reportBytesMax()).queues();
+    }
+
+    public void received(NodeId from, PeerMessage.OfQueues message) {
+        questions.received(from, message);
+    }
+
+    /// Answers all callers, because the node stops.
+    public void close(String why) {
+        questions.close(why);
     }
 }

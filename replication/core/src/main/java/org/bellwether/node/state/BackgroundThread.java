@@ -12,14 +12,14 @@ import org.slf4j.LoggerFactory;
 
 /// Runs long tasks, such as reading and writing whole tables, one at a time. The results arrive on
 /// the loop, unless the node has stopped.
-final class BackgroundThread {
+public final class BackgroundThread {
     private static final Logger log = LoggerFactory.getLogger(BackgroundThread.class);
 
     private final Executor thread;
     private final Loop loop;
     private final NodeContext context;
 
-    BackgroundThread(Executor thread, Loop loop, NodeContext context) {
+    public BackgroundThread(Executor thread, Loop loop, NodeContext context) {
         this.thread = thread;
         this.loop = loop;
         this.context = context;
@@ -27,7 +27,7 @@ final class BackgroundThread {
 
     /// @param task   may block
     /// @param failed called on the loop instead of `done`
-    <T> void run(Callable<T> task, Consumer<T> done, Consumer<Exception> failed) {
+    public <T> void run(Callable<T> task, Consumer<T> done, Consumer<Exception> failed) {
         thread.execute(() -> {
             try {
                 var result = task.call();

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
@@ -67,6 +69,11 @@ public final class Eviction {
         Layers layers();
 
         long index();
+
+        /// Returns a test for the keys from which workers take jobs; null while a new leader loads
+        /// them.
+        @Nullable
+        Predicate<Location> knownQueues();
 
         /// Returns the time for the next entry.
         Stamp stamp();
@@ -135,8 +142,8 @@ public final class Eviction {
         }
         long bytes = storedBytes(log);
         if (rule.evicts() && bytes > limit - limit / MARGIN_SHARE) {
-            if (search == null) search = new VictimSearch(rule, log.layers(), searchParts);
-            search.proceed();
+            if (search == null) search = newSearch(log);
+            if (search != null) search.proceed();
         }
         long target = rule.evicts() ? limit - limit / FREE_SHARE : limit;
         boolean isExhausted = false;
@@ -152,6 +159,12 @@ public final class Eviction {
             bytes = storedBytes(log);
         }
         return isExhausted && bytes > limit ? Admission.NO_GROWTH : admission(bytes, isTick);
+    }
+
+    /// Returns null while a queue could be taken for a part of the cache.
+    private @Nullable VictimSearch newSearch(LogEnd log) {
+        Predicate<Location> isQueue = rule.queues().coversAll() ? log.knownQueues() : _ -> false;
+        return isQueue == null ? null : new VictimSearch(rule, isQueue, log.layers(), searchParts);
     }
 
     private Admission admission(long bytes, boolean isTick) {
@@ -194,7 +207,8 @@ public final class Eviction {
 
     /// @return false if there is no key that may be evicted
     private boolean evict(LogEnd log, long targetBytes) {
-        if (search == null || search.isExhausted()) return false;
+        if (search == null) return rule.evicts();
+        if (search.isExhausted()) return false;
         long excess = storedBytes(log) - targetBytes;
         if (excess > 0) search.offer(excess, chosen -> log.evict(chosen, excess));
         return true;

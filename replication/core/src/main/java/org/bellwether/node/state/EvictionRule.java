@@ -3,6 +3,7 @@ package org.bellwether.node.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
@@ -13,7 +14,6 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.machine.keyspace.StoredKey;
-import org.bellwether.machine.keyspace.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that say when keys are evicted, and which.
@@ -80,10 +80,10 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
     }
 
     /// A key with a lease may be a lock, whose holder would not learn that it is gone.
-    /// A list with redelivery holds jobs.
-    boolean allows(StoredKey key) {
-        if (queues.name(key.size().key()) && key.size().type().equals(ValueType.LIST.redisName()))
-            return false;
+    ///
+    /// @param isQueue tells the keys from which workers are known to take jobs
+    boolean allows(StoredKey key, Predicate<Location> isQueue) {
+        if (holdsJobs(key, isQueue)) return false;
         if (key.isLeased() || needsExpiry && key.deadline() == Versioned.NEVER) return false;
         for (var prefix : prefixes) {
             if (prefix.database() == key.size().database()
@@ -91,5 +91,15 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
                 return true;
         }
         return false;
+    }
+
+    private boolean holdsJobs(StoredKey key, Predicate<Location> isQueue) {
+        var name = key.size().key();
+        return switch (key.size().type()) {
+            case "list", "zset" ->
+                queues.name(name) || queues.cover(name) && isQueue.test(key.location());
+            case "stream" -> queues.cover(name) && isQueue.test(key.location());
+            default -> false;
+        };
     }
 }

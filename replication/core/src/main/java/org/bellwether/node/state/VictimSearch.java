@@ -9,11 +9,13 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.KeyWalk;
 import org.bellwether.machine.keyspace.StoredKey;
@@ -38,6 +40,7 @@ final class VictimSearch {
     private static final int COUNT_SHIFT = 48;
 
     private final EvictionRule rule;
+    private final Predicate<Location> isQueue;
     private final Layers layers;
     private final Parts parts;
     private final Queue<Candidate> candidates = new PriorityQueue<>(
@@ -63,8 +66,9 @@ final class VictimSearch {
     /// @param rank when it was found
     private record Candidate(StoredKey key, long rank) {}
 
-    VictimSearch(EvictionRule rule, Layers layers, Parts parts) {
+    VictimSearch(EvictionRule rule, Predicate<Location> isQueue, Layers layers, Parts parts) {
         this.rule = rule;
+        this.isQueue = isQueue;
         this.layers = layers;
         this.parts = parts;
         this.catalog = layers.catalog();
@@ -94,6 +98,11 @@ final class VictimSearch {
                 && !candidates.isEmpty();) {
             var key = candidates.remove().key();
             candidatesBytes -= heapBytesOf(key);
+            // A worker may have asked for the key since it was found.
+            if (!rule.allows(key, isQueue)) {
+                known.set(rowKeyOf(catalog, key), null);
+                continue;
+            }
             if (rank(key) > rankMax) continue;
             chosen.add(key);
             sum += key.size().bytes();
@@ -146,7 +155,7 @@ final class VictimSearch {
     }
 
     private @Nullable StoredKey allowed(@Nullable StoredKey key) {
-        return key != null && rule.allows(key) ? key : null;
+        return key != null && rule.allows(key, isQueue) ? key : null;
     }
 
     /// See [Eviction#appended].
@@ -202,7 +211,7 @@ final class VictimSearch {
         if (current == null) return;
         long rankMax = rankMax();
         for (var key : keys) {
-            if (!rule.allows(key)) continue;
+            if (!rule.allows(key, isQueue)) continue;
             current.sample.addIfAbsent(rowKeyOf(source.catalog(), key), key);
             if (rank(key) <= rankMax) addCandidate(key);
         }

@@ -9,6 +9,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;
@@ -43,6 +44,10 @@ final class LeaderSessions {
         this.outbox = outbox;
         this.queues = new WaitQueues(parts, turn, outbox, () -> ticks);
         this.beganNanos = parts.loop().nanoTime();
+    }
+
+    int countFor(Location key) {
+        return queues.countFor(key);
     }
 
     void received(NodeId from, PeerMessage.WaitRequests message) {

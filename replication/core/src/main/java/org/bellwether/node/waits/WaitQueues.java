@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -18,6 +19,8 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.scope.Poll;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.waits.QueuedCall.State;
 import org.bellwether.transport.WaitReply;
@@ -44,6 +47,7 @@ final class WaitQueues {
     private final ReplyOutbox outbox;
     private final LongSupplier ticks;
     private final Supply supply;
+    private final Consumer<Poll> onWait;
     private final KeyIndex<Map<Source, KeyQueue>> index;
     private final TreeSet<QueuedCall> arrived = new TreeSet<>();
     /// Queues that may have elements for their calls, in the order of the changes.
@@ -61,12 +65,18 @@ final class WaitQueues {
         this.turn = turn;
         this.outbox = outbox;
         this.ticks = ticks;
+        this.onWait = parts.onWait();
         this.supply = new Supply(parts.machine());
         this.index = new KeyIndex<>(parts.machine(), ofKey -> ofKey.values().forEach(this::mark));
     }
 
     private void mark(KeyQueue queue) {
         if (!queue.waiting.isEmpty() && changed.add(queue)) turn.schedule();
+    }
+
+    int countFor(Location key) {
+        var ofKey = index.get(key.database(), key.key());
+        return ofKey == null ? 0 : ofKey.values().stream().mapToInt(queue -> queue.users).sum();
     }
 
     // Requests of nodes.
@@ -225,6 +235,8 @@ final class WaitQueues {
             var queue = index.getOrAdd(source.database(), source.key(),
                     () -> LinkedHashMap.newLinkedHashMap(1)).computeIfAbsent(source, KeyQueue::new);
             queue.users++;
+            onWait.accept(new Poll(new Location(source.database(), source.key()), source.type(),
+                    call.call.moves() || source.group() != null ? Poll.Form.MOVE : Poll.Form.POP));
             queues.add(queue);
         }
         return queues;

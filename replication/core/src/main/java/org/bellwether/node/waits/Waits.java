@@ -9,6 +9,7 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
@@ -98,6 +99,11 @@ public final class Waits {
                 }
             }
         }
+    }
+
+    /// Counts the calls of all nodes that wait to take from a key; 0 unless this node leads.
+    public int countFor(Location key) {
+        return leading == null ? 0 : leading.countFor(key);
     }
 
     /// Messages to this peer or from it may be lost.

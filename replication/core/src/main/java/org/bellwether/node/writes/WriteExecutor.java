@@ -19,6 +19,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteLimits;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -29,6 +30,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.LeaderTerm;
+import org.bellwether.node.queues.QueueMonitor;
 import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
@@ -87,7 +89,7 @@ final class WriteExecutor implements EntryMaker {
     record Parts(NodeSettings settings, Slicing slicing, Loop loop, LocalState state,
             NodeContext context, Inbox inbox, AppendedWrites appended, UnchangedWrites unchanged,
             ForwardReplies replies, WriteSafeguards safeguards, Eviction eviction,
-            LongSupplier wallMillis) {}
+            QueueMonitor queues, LongSupplier wallMillis) {}
 
     WriteExecutor(Parts parts, Raft core, LeaderTerm leading) {
         this.parts = parts;
@@ -171,6 +173,8 @@ final class WriteExecutor implements EntryMaker {
         boolean waitsForMemory = executed.isEmpty() && !taken.isEmpty()
                 && !isLong(taken.getFirst()) && pendingBytes() > 0;
         if (!waitsForMemory && (isOver || !taken.isEmpty() || !parts.inbox.isEmpty())) rest();
+        // A new queue is stored with its first pop, so that no failover comes between the two.
+        if (hasRoom && entry.isNeeded()) parts.queues.saveIn(entry);
         append(core, entry, executed);
         return !executed.isEmpty();
     }
@@ -263,6 +267,7 @@ final class WriteExecutor implements EntryMaker {
             write.answer(noSpace);
             return false;
         }
+        if (outcome instanceof Outcome.Applied) parts.queues.onWrite(entry);
         // Such a refusal would count as accepted if it waited for its entry.
         boolean isNotAccepted = outcome instanceof Outcome.Overloaded
                 || write.ack == Ack.LEADER && outcome instanceof Outcome.Refused;
@@ -340,6 +345,13 @@ final class WriteExecutor implements EntryMaker {
         return true;
     }
 
+    private void appendQueueNotes(Raft core) {
+        if (!parts.queues.hasUnsaved() || !new EndOfLog(core).isOpen() || !space.hasRoom()) return;
+        var entry = openOnLoop(leading.stamp(), TurnBudget.unlimited());
+        parts.queues.saveIn(entry);
+        if (space.fitsIntoLog(entry.bytes())) appendNeeded(core, entry, ExecutedWrites.NONE);
+    }
+
     /// @return whether this turn is used up
     private boolean appendDeferred(Raft core) {
         var marker = deferred.takeMarker();
@@ -366,6 +378,7 @@ final class WriteExecutor implements EntryMaker {
     void onTick(Raft core) {
         if (waitsForEviction) context.scheduleTurn();
         makeRoom(core, true);
+        appendQueueNotes(core);
     }
 
     /// @return whether writes may follow
@@ -396,6 +409,11 @@ final class WriteExecutor implements EntryMaker {
         @Override
         public Layers layers() {
             return log.layers();
+        }
+
+        @Override
+        public @Nullable Predicate<Location> knownQueues() {
+            return parts.queues.knownQueues();
         }
 
         @Override

@@ -27,6 +27,7 @@ import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderTerm;
+import org.bellwether.node.queues.QueueMonitor;
 import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
@@ -95,7 +96,8 @@ public final class Writes {
     public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
             WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster,
             Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
-            SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy, Eviction eviction) {
+            SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy, Eviction eviction,
+            QueueMonitor queues) {
         this.limits = settings.limits();
         this.self = settings.self();
         this.loop = platform.loop();
@@ -117,7 +119,7 @@ public final class Writes {
         this.legacyParts = new LegacyWrites.LeaderParts(state, limits, context, inbox, appended,
                 safeguards);
         this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
-                appended, unchanged, replies, safeguards, eviction, platform.wallMillis());
+                appended, unchanged, replies, safeguards, eviction, queues, platform.wallMillis());
         this.leaseHandover = new LeaseHandover(self, context);
         machine.onLease(id -> {
             if (executor != null) executor.leases().changed(id);

@@ -25,6 +25,9 @@ public interface CallTable {
     /// Returns how many entries of a stream are new to a group; -1 if there is no such group.
     long undeliveredEntries(CommandScope scope, Bytes key, Bytes group);
 
+    /// Returns how many entries of a stream are new to its slowest group; 0 if it has no group.
+    long streamBacklog(CommandScope scope, Bytes key);
+
     /// Returns the ID of a stream's last entry, as an argument for a call that waits for the next.
     Bytes lastEntryId(CommandScope scope, Bytes key);
 

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.UUID;
 import org.bellwether.api.Bytes;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of rows; see `docs/formats.md`. A key of space 0, where database 0 begins, is its own row key. All other rows
@@ -33,6 +34,7 @@ public final class RowKeys {
     private static final byte LEASE = 'l';
     private static final byte LEASED_KEY = 'm';
     private static final byte OUTCOME = 'o';
+    private static final byte KNOWN_QUEUE = 'w';
     private static final byte QUEUE = 'q';
     private static final byte QUEUE_NAME = 'n';
 
@@ -40,6 +42,7 @@ public final class RowKeys {
 
     public static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
 
+    static final Bytes KNOWN_QUEUES = Bytes.wrap(begin(KNOWN_QUEUE, 0).array());
     static final Bytes HISTORIES = Bytes.wrap(begin(HISTORY_STATE, 0).array());
     static final Bytes HISTORY_ROUTES = Bytes.wrap(begin(HISTORY_STATE, 1).put((byte) 'r').array());
     static final Bytes KEPT_POPS = Bytes.wrap(begin((byte) 'j', 0).array());
@@ -145,6 +148,15 @@ public final class RowKeys {
 
     static Bytes ofQueueName(long serial) {
         return Bytes.wrap(begin(QUEUE_NAME, Long.BYTES).putLong(serial).array());
+    }
+
+    static Bytes ofKnownQueue(Location queue) {
+        return Bytes.wrap(begin(KNOWN_QUEUE, 1 + queue.key().length()).put((byte) queue.database())
+                .put(queue.key().array()).array());
+    }
+
+    static Location knownQueueOf(Bytes rowKey) {
+        return new Location(rowKey.array()[KIND_AT + 1], from(rowKey, KIND_AT + 2));
     }
 
     static Bytes ofOutcome(Bytes id) {

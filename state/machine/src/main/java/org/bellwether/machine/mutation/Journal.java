@@ -131,6 +131,7 @@ public final class Journal {
             }
             case Mutation.RemoveExpired _ -> out.u8(MutationCodes.REMOVE_EXPIRED);
             case Mutation.Advance _ -> out.u8(MutationCodes.ADVANCE);
+            case Mutation.NoteQueue note -> out.u8(MutationCodes.NOTE_QUEUE).bytes(note.content());
             case Mutation.ShareRevision(boolean begins) ->
                 out.u8(MutationCodes.SHARE_REVISION).u8(begins ? 1 : 0);
             case Mutation.Edit edit ->

@@ -82,6 +82,7 @@ public final class JournalReader {
             case MutationCodes.DROP_UPLOAD -> new Mutation.DropUpload(uuid());
             case MutationCodes.ADVANCE -> new Mutation.Advance();
             case MutationCodes.SHARE_REVISION -> new Mutation.ShareRevision(bool());
+            case MutationCodes.NOTE_QUEUE -> new Mutation.NoteQueue(key(), in.bytes());
             case MutationCodes.CLEAR -> new Mutation.Clear();
             case MutationCodes.FLUSH -> new Mutation.Flush(database());
             case MutationCodes.SWAP -> new Mutation.Swap(database(), database());
@@ -89,7 +90,8 @@ public final class JournalReader {
             case MutationCodes.PUBLISH -> new Mutation.Publish(in.bytes(), in.bytes());
             case MutationCodes.EDIT_SCRIPTS -> new Mutation.EditScripts(bool(), in.bytes());
             case MutationCodes.RELEASE_POPS -> new Mutation.ReleasePops(list(this::popId), bool());
-            case MutationCodes.KEEP_ELEMENTS -> new Mutation.KeepElements(popId(), list(this::taken));
+            case MutationCodes.KEEP_ELEMENTS ->
+                new Mutation.KeepElements(popId(), list(this::taken));
             case MutationCodes.CANCEL_MEMBERS -> new Mutation.CancelMembers(key(), list(in::bytes));
             case MutationCodes.DRAIN -> new Mutation.Drain(key());
             default -> staged(code);

@@ -13,6 +13,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeptMembers;
 import org.bellwether.machine.keyspace.KeptPops;
+import org.bellwether.machine.keyspace.KnownQueueRows;
 import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.OutcomeRows;
@@ -82,6 +83,8 @@ public final class KeyMutator {
             case Mutation.SkipTo(var revision) -> keyspace.skipTo(revision);
             case Mutation.Advance _ -> keyspace.advance();
             case Mutation.ShareRevision(boolean begins) -> keyspace.shareRevision(begins);
+            case Mutation.NoteQueue(var key, var content) ->
+                KnownQueueRows.put(keyspace, key, content);
             case Mutation.Edit edit -> edit(edit);
             case Mutation.Delete(var key) -> {
                 return delete(key, Kind.DELETED);

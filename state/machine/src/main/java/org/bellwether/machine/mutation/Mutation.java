@@ -95,6 +95,11 @@ public sealed interface Mutation {
     /// Begins or ends the commands of one write, which share a revision. It needs version 7.
     record ShareRevision(boolean begins) implements Direct {}
 
+    /// Stores what the leader knows of a queue. It needs version 7.
+    ///
+    /// @param content empty to forget the queue
+    record NoteQueue(Location key, Bytes content) implements Direct, OfKey {}
+
     // Whole databases and expiry. These take a revision themselves.
 
     record Clear() implements Direct {}

@@ -56,6 +56,7 @@ final class MutationCodes {
     static final int SHARE_REVISION = 46;
     static final int KEEP_ELEMENTS = 47;
     static final int CANCEL_MEMBERS = 48;
+    static final int NOTE_QUEUE = 49;
     static final int DRAIN = 50;
 
     /// Flags of a put.

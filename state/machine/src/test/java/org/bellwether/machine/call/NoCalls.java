@@ -25,6 +25,11 @@ public enum NoCalls implements CallTable {
     }
 
     @Override
+    public long streamBacklog(CommandScope scope, Bytes key) {
+        throw new IllegalStateException("no call can make a stream");
+    }
+
+    @Override
     public long undeliveredEntries(CommandScope scope, Bytes key, Bytes group) {
         throw new IllegalStateException("no call can wait for a stream");
     }

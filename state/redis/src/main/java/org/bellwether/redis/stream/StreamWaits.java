@@ -24,6 +24,15 @@ public final class StreamWaits {
                 : stream.length() - stream.countThrough(group.lastId());
     }
 
+    /// Returns the number of entries that are new to the slowest group; 0 if there is no group.
+    public static long backlog(CommandScope scope, Bytes key) {
+        var stream = find(scope, key);
+        if (stream == null) return 0;
+        return stream.groups().stream()
+                .mapToLong(group -> stream.length() - stream.countThrough(group.lastId())).max()
+                .orElse(0);
+    }
+
     /// Returns the ID that `$` stands for.
     public static Bytes lastId(CommandScope scope, Bytes key) {
         var stream = find(scope, key);

@@ -1,0 +1,27 @@
+package org.bellwether.node.queues;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.bellwether.machine.keyspace.ValueType;
+
+/// What is stored of a queue for later leaders; see `docs/formats.md`. The times are
+/// [org.bellwether.storage.Stamp#elapsedMillis].
+///
+/// @param isRecorded whether its library keeps a record of each job that it takes
+/// @param takes      the writes that took from it, up to [KnownQueue#REGULAR_TAKES]
+record QueueNote(ValueType type, boolean isRecorded, int takes, long firstSeenMillis,
+        long lastSeenMillis) {
+    private static final List<ValueType> TYPES = List.of(ValueType.values());
+
+    static QueueNote decode(Bytes content) {
+        var in = new FieldReader(content.array());
+        return new QueueNote(TYPES.get(in.u8()), in.bool(), in.u8(), in.i64(), in.i64());
+    }
+
+    Bytes encode() {
+        return Bytes.wrap(new FieldWriter(3 + 2 * Long.BYTES).u8(TYPES.indexOf(type))
+                .bool(isRecorded).u8(takes).i64(firstSeenMillis).i64(lastSeenMillis).toBytes());
+    }
+}

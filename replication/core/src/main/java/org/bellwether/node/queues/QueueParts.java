@@ -1,0 +1,31 @@
+package org.bellwether.node.queues;
+
+import java.util.function.ToIntFunction;
+import org.bellwether.api.Limits;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
+import org.bellwether.request.RulesVersion;
+
+/// The dependencies of a [QueueMonitor].
+///
+/// @param waiting counts the calls in the whole cluster that are blocked on a key, on the leader
+public record QueueParts(Limits limits, Platform platform, LocalState state, NodeContext context,
+        ToIntFunction<Location> waiting) {
+    /// About 1,000 queues.
+    private static final int REPORT_BYTES_MAX = 512 * 1024;
+
+    int reportBytesMax() {
+        return Math.min(REPORT_BYTES_MAX, limits.frameBytesMax() / 2);
+    }
+
+    /// Whether all nodes know the notes and the messages about queues.
+    boolean isUpgraded() {
+        return state.machine().version() >= RulesVersion.V7;
+    }
+
+    long nanoTime() {
+        return platform.loop().nanoTime();
+    }
+}

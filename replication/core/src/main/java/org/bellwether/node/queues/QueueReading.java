@@ -1,0 +1,46 @@
+package org.bellwether.node.queues;
+
+import java.util.List;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.KnownQueueRows;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
+
+/// What the tables say of a queue.
+///
+/// @param type    null unless the key is a list, a sorted set or a stream
+/// @param expires whether the key has a TTL
+/// @param note    null if none is stored
+record QueueReading(@Nullable ValueType type, long length, boolean expires,
+        @Nullable QueueNote note) {
+    /// Returns a reading for each key. It may block.
+    static List<QueueReading> ofAll(Machine machine, View view, List<Location> keys) {
+        var keyspace = new ViewKeyspace(view);
+        return keys.stream().map(key -> {
+            var content = KnownQueueRows.find(view, key);
+            return of(machine, keyspace, key, content == null ? null : QueueNote.decode(content));
+        }).toList();
+    }
+
+    private static QueueReading of(Machine machine, ViewKeyspace keyspace, Location key,
+            @Nullable QueueNote note) {
+        var row = keyspace.stored(key.database(), key.key());
+        var absent = new QueueReading(null, 0, false, note);
+        if (row == null || !CollectionRow.isIn(row)) return absent;
+        var collection = CollectionRow.decode(row.value());
+        boolean expires = row.expires() != Versioned.NEVER;
+        return switch (collection.type()) {
+            case LIST, ZSET ->
+                new QueueReading(collection.type(), collection.root().size(), expires, note);
+            case STREAM -> new QueueReading(ValueType.STREAM, machine.calls()
+                    .streamBacklog(machine.inspect(keyspace, key.database()), key.key()), expires,
+                    note);
+            case STRING, HASH, SET -> absent;
+        };
+    }
+}

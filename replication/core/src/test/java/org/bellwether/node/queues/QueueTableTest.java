@@ -1,0 +1,98 @@
+package org.bellwether.node.queues;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.QueuePrefixes;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.scope.Take;
+import org.junit.jupiter.api.Test;
+
+/// Tests which queues a leader keeps, on a clock that the test sets.
+class QueueTableTest {
+    private final QueueTable table = new QueueTable(() -> QueuePrefixes.NONE);
+
+    private static Location key(String name) {
+        return new Location(0, Bytes.utf8(name));
+    }
+
+    private void pop(String name) {
+        table.onTake(new Take(key(name), ValueType.LIST, 1, Take.Fate.UNKEPT));
+    }
+
+    /// Only the queues whose names begin with `full` have jobs.
+    private void surveyAt(Duration time) {
+        table.advanceTo(time.toMillis());
+        for (var queue : table.all()) {
+            int length = queue.key.key().toUtf8().startsWith("full") ? 1 : 0;
+            table.onReading(queue, new QueueReading(null, length, false, queue.note()), _ -> 0);
+        }
+        table.rank(table.all());
+    }
+
+    private List<String> names() {
+        return table.report(Integer.MAX_VALUE).queues().stream().map(each -> each.key().toUtf8())
+                .toList();
+    }
+
+    @Test
+    void repliesDisplaceNoQueue_andLeaveRoomForNewOnes() {
+        pop("slow");
+        for (int i = 0; i < 50_000; i++) {
+            pop("reply" + i);
+            if (i % 10 == 0) pop("full" + i);
+            if (table.isCrowded()) surveyAt(Duration.ofMillis(i));
+        }
+        surveyAt(Duration.ofMinutes(1));
+        assertEquals("slow", names().get(5_000));
+        assertTrue(table.size() < 11_000);
+        assertFalse(table.hasUnsaved());
+    }
+
+    @Test
+    void aRedeliveryIsCounted_andIsNoSignOfAWorker() {
+        pop("full");
+        surveyAt(Duration.ofMinutes(5));
+        table.onTake(new Take(key("full"), ValueType.LIST, 2, Take.Fate.RETURNED));
+        var figures = table.report(1024).queues().getFirst();
+        assertEquals(2, figures.redelivered());
+        assertEquals(Duration.ofMinutes(5), figures.sinceWorker());
+    }
+
+    @Test
+    void onlyAnEmptyQueueWithoutWorkersIsForgotten() {
+        List.of("full", "weekly", "reply").forEach(this::pop);
+        surveyAt(Duration.ofMinutes(2));
+        pop("weekly");
+        surveyAt(Duration.ofDays(7));
+        assertEquals(List.of("full", "weekly"), names());
+        surveyAt(Duration.ofDays(8));
+        assertEquals(List.of("full"), names());
+    }
+
+    @Test
+    void aBusyQueueIsWrittenOnceADay_andItsRateFollowsThePops() {
+        QueueNote stored = null;
+        int writes = 0;
+        for (int seconds = 0; seconds < 36 * 3600; seconds += 10) {
+            pop("jobs");
+            surveyAt(Duration.ofSeconds(seconds + 10));
+            table.extendHistories();
+            var queue = table.all().getFirst();
+            if (!queue.outdates(stored)) continue;
+            stored = queue.note();
+            writes++;
+        }
+        assertEquals(3, writes);
+        var figures = table.report(1024).queues().getFirst();
+        assertEquals(0.1, figures.popsPerSecond(), 0.001);
+        assertEquals(30, figures.lengths().size());
+        assertEquals(table.report(1024),
+                QueueReportCodec.decode(QueueReportCodec.encode(table.report(1024))));
+    }
+}

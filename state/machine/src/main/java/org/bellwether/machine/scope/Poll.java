@@ -1,0 +1,19 @@
+package org.bellwether.machine.scope;
+
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.ValueType;
+
+/// Reports that a client has asked a key for a job, whether there was one or not.
+public record Poll(Location key, ValueType type, Form form) {
+    /// How the client has asked.
+    public enum Form {
+        /// The reply would have the only copy of the job.
+        POP,
+        /// The job would stay stored, as with `LMOVE` and `XREADGROUP`.
+        MOVE,
+        /// It has read the scores from `-inf` to the present time, as a scheduler does.
+        DUE_SCORES,
+        /// It has read other scores, which a scheduler may do, but also the user of a cache.
+        OTHER_SCORES
+    }
+}
