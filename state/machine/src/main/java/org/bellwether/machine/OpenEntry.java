@@ -59,6 +59,7 @@ public final class OpenEntry {
     private long programBytes;
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
+    private boolean hasLeftJobs;
     private List<Take> takes = List.of();
     private @Nullable UsedKeys usedKeys;
     private boolean isTick;
@@ -118,6 +119,7 @@ public final class OpenEntry {
             if (write.isDiscarded()) takeBack();
             hasOnlyRemoved = write.hasOnlyRemoved();
             hasGrown = write.hasGrown();
+            hasLeftJobs = !takes.isEmpty() && exists(takes.getFirst().key());
             replyBytes += outcome.valueBytes();
             return outcome;
         } catch (WorkLimitException tooMuch) {
@@ -204,6 +206,15 @@ public final class OpenEntry {
     void onStep(StoreRequest step) {
         if (usedKeys != null) usedKeys.note(step);
         pollFinder.onStep(0, step);
+    }
+
+    /// Whether the first queue from which the last write has taken still exists.
+    public boolean hasLeftJobs() {
+        return hasLeftJobs;
+    }
+
+    private boolean exists(Location key) {
+        return keyspace.stored(key.database(), key.key()) != null;
     }
 
     /// Returns the polls of the last write. The list is valid until the next one.

@@ -53,7 +53,7 @@ public final class QueueMonitor implements QueueReports {
         var survey = takes.isEmpty() && entry.polls().isEmpty() ? null : survey();
         if (survey == null) return;
         for (var take : takes)
-            survey.table.onTake(take);
+            survey.table.onTake(take, entry.hasLeftJobs());
         for (var poll : entry.polls())
             survey.table.onPoll(poll, !takes.isEmpty() || !entry.hasChanged());
     }

@@ -26,7 +26,10 @@ final class QueueTable {
     /// About 10,000 queues stay after a survey.
     private static final int KEPT_BYTES_MAX = 5 * 1024 * 1024;
     private static final int CROWDED_BYTES = 6 * 1024 * 1024;
-    private static final int BYTES_MAX = 8 * 1024 * 1024;
+    /// Lists of replies can arrive faster than surveys drop them. The room above this size is
+    /// reserved for queues that have jobs left after a pop.
+    private static final int FULL_BYTES = 7 * 1024 * 1024;
+    private static final int BYTES_MAX = FULL_BYTES + KEPT_BYTES_MAX;
     /// So many newcomers are stored at once in each step of the history, if that saves them from
     /// eviction. The others are stored when they are established.
     private static final int EARLY_NOTES_MAX = 100;
@@ -77,8 +80,8 @@ final class QueueTable {
 
     // Workers.
 
-    void onTake(Take take) {
-        var queue = findOrAdd(take.key(), take.type(), false);
+    void onTake(Take take, boolean hasLeftJobs) {
+        var queue = findOrAdd(take.key(), take.type(), false, hasLeftJobs ? BYTES_MAX : FULL_BYTES);
         if (queue != null) queue.onTake(take, settings.get(), nowMillis);
     }
 
@@ -88,14 +91,15 @@ final class QueueTable {
         boolean showsQueue = poll.type() == ValueType.STREAM
                 || isByWorker && poll.form() != Poll.Form.OTHER_SCORES;
         var queue = showsQueue
-                ? findOrAdd(poll.key(), poll.type(), poll.form() == Poll.Form.MOVE)
+                ? findOrAdd(poll.key(), poll.type(), poll.form() == Poll.Form.MOVE, FULL_BYTES)
                 : queues.get(poll.key());
         if (queue != null) queue.onWorker(nowMillis);
     }
 
-    private @Nullable KnownQueue findOrAdd(Location key, ValueType type, boolean isRecorded) {
+    private @Nullable KnownQueue findOrAdd(Location key, ValueType type, boolean isRecorded,
+            int bytesMax) {
         var queue = queues.get(key);
-        if (queue != null || bytes >= BYTES_MAX) return queue;
+        if (queue != null || bytes >= bytesMax) return queue;
         if (settings.get().coversAll() && earlyNotes++ < EARLY_NOTES_MAX) unsaved.add(key);
         return add(key, new QueueNote(type, isRecorded, 0, nowMillis, nowMillis));
     }

@@ -22,7 +22,8 @@ class QueueTableTest {
     }
 
     private void pop(String name) {
-        table.onTake(new Take(key(name), ValueType.LIST, 1, Take.Fate.UNKEPT));
+        table.onTake(new Take(key(name), ValueType.LIST, 1, Take.Fate.UNKEPT),
+                name.startsWith("full"));
     }
 
     /// Only the queues whose names begin with `full` have jobs.
@@ -46,7 +47,7 @@ class QueueTableTest {
         for (int i = 0; i < 50_000; i++) {
             pop("reply" + i);
             if (i % 10 == 0) pop("full" + i);
-            if (table.isCrowded()) surveyAt(Duration.ofMillis(i));
+            if (i % 20_000 == 0) surveyAt(Duration.ofMillis(i));
         }
         surveyAt(Duration.ofMinutes(1));
         assertEquals("slow", names().get(5_000));
@@ -58,7 +59,7 @@ class QueueTableTest {
     void aRedeliveryIsCounted_andIsNoSignOfAWorker() {
         pop("full");
         surveyAt(Duration.ofMinutes(5));
-        table.onTake(new Take(key("full"), ValueType.LIST, 2, Take.Fate.RETURNED));
+        table.onTake(new Take(key("full"), ValueType.LIST, 2, Take.Fate.RETURNED), true);
         var figures = table.report(1024).queues().getFirst();
         assertEquals(2, figures.redelivered());
         assertEquals(Duration.ofMinutes(5), figures.sinceWorker());
