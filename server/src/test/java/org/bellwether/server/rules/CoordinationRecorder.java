@@ -134,7 +134,7 @@ final class CoordinationRecorder {
                 state().catalog().settings(), 1));
     }
 
-    private void append(String name, Consumer<OpenEntry> work) {
+    void append(String name, Consumer<OpenEntry> work) {
         millis++;
         var source = source(name);
         var entry = leader.open(now());

@@ -20,6 +20,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.PopRelease;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 
@@ -59,6 +60,10 @@ final class Version7Recorder {
         recorder.write(new SettingsEdit(Map.of(Setting.REDELIVER_ALL, "yes")));
         for (int i = 0; i < 200; i++)
             takeAndRelease(i);
+        recorder.begin("known queues");
+        var queue = new Location(1, Bytes.utf8("list"));
+        for (var content : List.of("first", "second", ""))
+            recorder.append("NoteQueue", entry -> entry.noteQueue(queue, Bytes.utf8(content)));
         return recorder.log();
     }
 
