@@ -152,8 +152,8 @@ public final class Node {
         this.grace = new PauseGrace(settings.cluster());
         var sent = new SentRequests(self, settings.cluster(), limits, unknown,
                 platform.firstRequestId());
-        this.queues = new QueueMonitor(
-                new QueueParts(limits, platform, local, context, this::callsWaitingFor));
+        this.queues = new QueueMonitor(new QueueParts(limits, platform, local, context,
+                this::callsWaitingFor, () -> redelivery().onOverLimit()));
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), new ReadsOfWrites(),
                 replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),

@@ -86,7 +86,8 @@ class ArchitectureTest {
                     .uses("machine.mutation", "machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
             module("machine.call")
-                    .uses("request", "machine.scope", "machine.keyspace", "fields", "api")
+                    .uses("request", "machine.scope", "machine.keyspace", "machine.tree", "fields",
+                            "api")
                     .outside(JDK),
             module("machine.range").uses("machine.keyspace", "storage", "api").outside(JDK),
             module("machine").uses("memory").uses("machine.range")
@@ -167,7 +168,7 @@ class ArchitectureTest {
                     .outside(JDK),
             module("node.redelivery").uses("node.context", "node.config", "node.loop", "transport",
                     "machine", "machine.call", "machine.keyspace", "request", "fields", "storage",
-                    "raft", "api").outside(JDK),
+                    "raft", "api").outside(JDK, SLF4J),
             module("node.queues").uses("node.state", "node.context", "node.loop", "transport",
                     "machine", "machine.call", "machine.keyspace", "machine.scope", "machine.tree",
                     "request", "storage", "memory", "fields", "raft", "api").outside(JDK, SLF4J),
@@ -240,7 +241,7 @@ class ArchitectureTest {
             respPart("resp.rights").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
             respPart("resp.connection").uses("memory")
-                    .uses("node.redelivery", "machine.call", "request")
+                    .uses("node.redelivery", "machine.call", "request", "fields")
                     .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
                     .uses("resp.rights", "resp.pubsub", "resp.protocol",
@@ -256,7 +257,7 @@ class ArchitectureTest {
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("resp.commands").uses("memory").uses("node.redelivery")
+            respPart("resp.commands").uses("memory").uses("node.redelivery", "machine.call")
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
                     .uses("resp.scripts", "resp.cluster", "resp.table",
@@ -331,7 +332,7 @@ class ArchitectureTest {
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("redis", "simulation.history", "api")
                     .outside(JDK),
-            module("simulation").uses("node.redelivery", "node.membership", "legacy")
+            module("simulation").uses("node.redelivery", "node.membership", "legacy", "fields")
                     .uses("redis", "machine.call", "request", "simulation.collections",
                             "simulation.history", "node", "node.writes",
                             "node.reads", "node.state", "node.context", "node.config", "node.loop",

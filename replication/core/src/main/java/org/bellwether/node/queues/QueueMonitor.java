@@ -8,6 +8,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.scope.Poll;
+import org.bellwether.machine.scope.Take;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
@@ -52,8 +53,10 @@ public final class QueueMonitor implements QueueReports {
         var takes = entry.takes();
         var survey = takes.isEmpty() && entry.polls().isEmpty() ? null : survey();
         if (survey == null) return;
-        for (var take : takes)
+        for (var take : takes) {
             survey.table.onTake(take, entry.hasLeftJobs());
+            if (take.fate() == Take.Fate.OVER_LIMIT) parts.onOverLimit().run();
+        }
         for (var poll : entry.polls())
             survey.table.onPoll(poll, !takes.isEmpty() || !entry.hasChanged());
     }

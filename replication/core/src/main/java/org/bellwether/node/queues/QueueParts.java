@@ -10,9 +10,10 @@ import org.bellwether.request.RulesVersion;
 
 /// The dependencies of a [QueueMonitor].
 ///
-/// @param waiting counts the calls in the whole cluster that are blocked on a key, on the leader
+/// @param waiting     counts the calls in the whole cluster that are blocked on a key, on the leader
+/// @param onOverLimit runs for each take that a limit of redelivery has left unprotected
 public record QueueParts(Limits limits, Platform platform, LocalState state, NodeContext context,
-        ToIntFunction<Location> waiting) {
+        ToIntFunction<Location> waiting, Runnable onOverLimit) {
     /// About 1,000 queues.
     private static final int REPORT_BYTES_MAX = 512 * 1024;
 
