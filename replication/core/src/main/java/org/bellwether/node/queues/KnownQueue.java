@@ -142,6 +142,10 @@ final class KnownQueue {
         return signs() > 0;
     }
 
+    private boolean expectsWorkers() {
+        return minutesInUse() > 0 && takes > 0 && !expires && !isWakeUpKey;
+    }
+
     boolean isAbandoned(long nowMillis) {
         var idleMax = minutesInUse() > 0 ? IDLE_MAX : BRIEF_IDLE_MAX;
         return length == 0 && nowMillis - lastSeenMillis > idleMax.toMillis();
@@ -170,7 +174,8 @@ final class KnownQueue {
                 (pops - rateStart.pops) / seconds,
                 pops == 0 ? null : Duration.ofMillis(nowMillis - lastPopMillis),
                 Duration.ofMillis(Math.max(0, nowMillis - workerMillis)), redelivered,
-                Arrays.stream(lengths).boxed().toList(), protection(settings), isEstablished());
+                Arrays.stream(lengths).boxed().toList(), protection(settings), isEstablished(),
+                expectsWorkers());
     }
 
     private Protection protection(QueuePrefixes settings) {

@@ -18,12 +18,21 @@ import org.jspecify.annotations.Nullable;
 ///                      election
 /// @param redelivered   the elements that redelivery has put back
 /// @param lengths       earlier lengths, oldest first and [#HISTORY_STEP] apart
-/// @param isEstablished false while it may be a short-lived list of replies, which deserves neither
-///                      a metric nor a warning
+/// @param isEstablished false while it may be a short-lived list of replies
+/// @param expectsWorkers whether workers have served it for a minute, and it is neither a wake-up
+///                      key nor has a TTL
 public record QueueFigures(int database, Bytes key, String type, long length, int waiting,
         long pops, double popsPerSecond, @Nullable Duration sinceLastPop, Duration sinceWorker,
-        long redelivered, List<Long> lengths, Protection protection, boolean isEstablished) {
+        long redelivered, List<Long> lengths, Protection protection, boolean isEstablished,
+        boolean expectsWorkers) {
     public static final Duration HISTORY_STEP = Duration.ofSeconds(10);
+    /// More than a list of replies usually has.
+    private static final int REGULAR_POPS = 20;
+
+    /// Whether it deserves metrics and warnings, unlike a reply whose client has given up.
+    public boolean isInRegularUse() {
+        return expectsWorkers || pops >= REGULAR_POPS;
+    }
 
     /// What saves a job whose reply is lost with a node.
     public enum Protection {

@@ -35,7 +35,8 @@ final class QueueReportCodec {
                 .i64(queue.sinceWorker().toMillis()).i64(queue.redelivered())
                 .i32(queue.lengths().size());
         queue.lengths().forEach(out::i64);
-        out.text(queue.protection().name()).bool(queue.isEstablished());
+        out.text(queue.protection().name()).bool(queue.isEstablished())
+                .bool(queue.expectsWorkers());
     }
 
     static QueueReport decode(byte[] encoded) {
@@ -53,7 +54,7 @@ final class QueueReportCodec {
         return new QueueFigures(in.u8(), in.bytes(), in.text(), in.i64(), in.i32(), in.i64(),
                 Double.longBitsToDouble(in.i64()), sincePop(in.i64()), Duration.ofMillis(in.i64()),
                 in.i64(), in.list(Long.BYTES, "lengths", in::i64), Protection.valueOf(in.text()),
-                in.bool());
+                in.bool(), in.bool());
     }
 
     private static @Nullable Duration sincePop(long millis) {
