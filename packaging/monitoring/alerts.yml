@@ -183,6 +183,15 @@ groups:
           summary: "a history of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its budget"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherhistoryfull
 
+      # The 3 minutes bridge a failover, after which the new leader waits a minute for workers.
+      - alert: BellwetherQueueWithoutWorker
+        expr: max by (job, database, key) (max_over_time(bellwether_job_queue_unattended[3m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.key }}the queue {{ . }}{{ else }}a queue{{ end }} of {{ $labels.job }} has jobs and no worker"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherqueuewithoutworker
+
       - alert: BellwetherSlowSyncs
         expr: >
           histogram_quantile(0.99, sum by (job, instance, le) (rate(bellwether_log_sync_duration_seconds_bucket[5m]))) > 0.25

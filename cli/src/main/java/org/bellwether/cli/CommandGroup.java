@@ -26,6 +26,7 @@ import org.bellwether.cli.membership.UpgradeCommand;
 import org.bellwether.cli.membership.VotersCommand;
 import org.bellwether.cli.monitoring.EventsCommand;
 import org.bellwether.cli.monitoring.KeysCommand;
+import org.bellwether.cli.monitoring.QueuesCommand;
 import org.bellwether.cli.monitoring.StatusCommand;
 import org.bellwether.cli.monitoring.TopCommand;
 import org.bellwether.cli.moving.ExportCommand;
@@ -49,7 +50,7 @@ record CommandGroup(String heading, List<Class<?>> commands) {
                     ListCommand.class, WatchCommand.class),
             of("Coordinate processes", LockCommand.class, ElectCommand.class),
             of("Monitor", StatusCommand.class, TopCommand.class, EventsCommand.class,
-                    KeysCommand.class),
+                    QueuesCommand.class, KeysCommand.class),
             of("Manage the cluster", SettingsCommand.class, TransferCommand.class,
                     VotersCommand.class, ScaleCommand.class, LeaveCommand.class,
                     RemoveCommand.class,

@@ -180,6 +180,7 @@ public final class Server implements AutoCloseable {
                                 : null,
                         config.memory().shares()));
         http.serveMetrics(metrics::render, config.security().openMetrics());
+        http.serveQueues(new QueuesRoute(node)::answer);
         var reports = new LoadReports(metrics.history(), respBackend.node(), ports);
         http.serveLoad(reports::load, reports::activity);
         Supplier<List<String>> returned = () -> transport.returnedNodes()

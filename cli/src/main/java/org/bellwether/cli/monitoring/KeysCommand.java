@@ -1,6 +1,5 @@
 package org.bellwether.cli.monitoring;
 
-import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,19 +67,13 @@ public final class KeysCommand implements Runnable {
             var database = Long.toString(NodeJson.number(key, "database"));
             if (big) {
                 table.row(Long.toString(NodeJson.number(key, "bytes")), NodeJson.text(key, "type"),
-                        database, nameOf(key));
+                        database, Cells.key(key));
             } else {
                 table.row(String.format(Locale.ROOT, "%.1f",
-                        (double) NodeJson.number(key, "uses") / seconds), database, nameOf(key));
+                        (double) NodeJson.number(key, "uses") / seconds), database, Cells.key(key));
             }
         }
         System.out.print(table);
-    }
-
-    private static String nameOf(Map<?, ?> key) {
-        return key.containsKey("key")
-                ? Printable.line(NodeJson.text(key, "key"))
-                : Printable.line(Base64.getDecoder().decode(NodeJson.text(key, "key_b64")));
     }
 
     private List<Map<?, ?>> largest() {

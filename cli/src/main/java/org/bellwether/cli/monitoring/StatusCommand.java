@@ -1,14 +1,18 @@
 package org.bellwether.cli.monitoring;
 
+import static org.bellwether.cli.monitoring.Cells.time;
+
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
+import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.Printable;
 import org.bellwether.cli.terminal.TextTable;
 import picocli.CommandLine.Command;
@@ -25,12 +29,22 @@ public final class StatusCommand implements Runnable {
 
     @Override
     public void run() {
-        var answer = nodes.clientOfAnyLocalNode().ask(Call.get("/v1/cluster"));
+        var client = nodes.clientOfAnyLocalNode();
+        var answer = client.ask(Call.get("/v1/cluster"));
         var status = ClusterStatus.of(answer);
         if (json) {
             System.out.println(Printable.json(answer.text()));
         } else {
             print(answer, status);
+            if (!status.leaderName().isEmpty()) warnOfQueues(client.only(answer.node()));
+        }
+    }
+
+    private static void warnOfQueues(NodeClient client) {
+        try {
+            QueuesCommand.warnOfRisk(NodeJson.object(client.ask(Call.get(QueuesCommand.PATH))));
+        } catch (Failure unavailable) {
+            // The status must also work with an older release, and while the leader fails.
         }
     }
 
@@ -114,13 +128,5 @@ public final class StatusCommand implements Runnable {
 
     private static String count(long number) {
         return number < 0 ? "?" : Long.toString(number);
-    }
-
-    /// Returns a time in a unit in which it is easy to read.
-    private static String time(long millis) {
-        long seconds = millis / 1000;
-        if (seconds < 2) return millis + " ms";
-        if (seconds < 120) return seconds + " s";
-        return seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
     }
 }

@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
@@ -34,8 +35,10 @@ import org.bellwether.checks.CheckFailure;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.WriteQueue;
+import org.bellwether.frontend.security.Right;
 import org.bellwether.frontend.tls.TlsDetector;
 import org.bellwether.http.exchange.ConnectionLogin;
+import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.Reply;
@@ -185,6 +188,7 @@ public final class HttpServer implements FrontEnd {
         routes.add(HttpMethod.GET, "/metrics", isOpen ? RouteAccess.ANYBODY : RouteAccess.METRICS,
                 exchange -> {
                     boolean begun = page.render(exchange.headers().get(HttpHeaderNames.ACCEPT),
+                            key -> exchange.store().access().allows(Right.READ, key),
                             (type, text) -> exchange.answer(text.length == 0
                                     ? ProblemResponse.notReady("the metrics could not be read")
                                     : new Reply(HttpResponseStatus.OK, AsciiString.of(type),
@@ -233,6 +237,13 @@ public final class HttpServer implements FrontEnd {
     public void serveLoad(LongFunction<JsonObject> load, Supplier<JsonObject> activity) {
         reports.add("/v1/load", RouteAccess.METRICS, load);
         reports.add("/v1/activity", RouteAccess.ADMIN, _ -> activity.get());
+    }
+
+    /// Serves `/v1/queues`. Called before [#bind].
+    ///
+    /// @param route shows each user only the keys that the user may read
+    public void serveQueues(Consumer<Exchange> route) {
+        routes.add(HttpMethod.GET, "/v1/queues", RouteAccess.USER, route);
     }
 
     /// Serves a node that waits for a cluster.

@@ -150,10 +150,11 @@ final class TestServer implements AutoCloseable {
                 new NodeTls(SELF, List.of()), _ -> false, () -> 0);
         http = new HttpServer(node.store(), eventLoop, "test", security,
                 new HttpServer.Bounds(setup.patience(), setup.heldBytesMax()));
-        http.serveMetrics((_, done) -> {
+        http.serveMetrics((_, _, done) -> {
             done.accept("text/plain", new byte[]{'#'});
             return true;
         }, false);
+        http.serveQueues(exchange -> exchange.answer(new JsonObject().reply()));
         http.serveLoad(_ -> new JsonObject(), JsonObject::new);
         // TLS stays optional, so that tests can look at plain bytes.
         security.cluster().onChange(settings -> security.tls().update(settings.withRequired(false),

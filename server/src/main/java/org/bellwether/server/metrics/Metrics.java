@@ -31,6 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
 import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.RefusedWrites;
@@ -164,11 +165,13 @@ public final class Metrics implements AutoCloseable {
 
     /// Renders the page in the format that the client prefers. Called on the loop.
     ///
-    /// @param accept the header `Accept`; null for none
-    /// @param done   told the content type and the text on the loop; the text is empty after an error
+    /// @param accept  the header `Accept`; null for none
+    /// @param mayRead whether the page may name a key
+    /// @param done    told the content type and the text on the loop; the text is empty after an error
     /// @return false if too many requests wait already; `done` is then not called
-    public boolean render(@Nullable String accept, BiConsumer<String, byte[]> done) {
-        var samples = node.sample();
+    public boolean render(@Nullable String accept, Predicate<Bytes> mayRead,
+            BiConsumer<String, byte[]> done) {
+        var samples = node.sample(mayRead);
         try {
             thread.execute(() -> {
                 var writer = writerFor(accept);

@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.ClusterView.Peer;
@@ -166,7 +167,7 @@ final class NodeSampler {
         if (event.time() != null) events.merge(event.kind(), 1L, Long::sum);
     }
 
-    Samples sample() {
+    Samples sample(Predicate<Bytes> mayRead) {
         var samples = new Samples();
         sampleNode(samples);
         samples.gauge("bellwether_members", "Number of nodes in the membership.",
@@ -187,6 +188,7 @@ final class NodeSampler {
         sampleQueues(samples);
         sampleMemory(samples, node.memory());
         sampleRedelivery(samples, node.redelivery().figures());
+        JobQueueSampler.sample(samples, node.queues().latest(), mayRead);
         sampleBackups(samples, node.store());
         sampleHistories(samples, node.store().historyFigures());
         if (redisClients != null) RedisSampler.sample(samples, redisClients, node.store());

@@ -11,7 +11,7 @@ import org.bellwether.resp.statistics.CommandCounters;
 /// Copies the figures that `INFO` shows too. Used on the event loop.
 final class RedisSampler {
     private static final double MICROS = 1e6;
-    /// A script can make up other codes, and a label never contains the text of a client.
+    /// A script can make up other codes, which would add any number of series.
     private static final Set<String> CODES = Set.of("ERR", "WRONGTYPE", "NOAUTH", "NOPERM",
             "WRONGPASS", "OOM", "NOSCRIPT", "EXECABORT", "MOVED", "LOADING", "TRYAGAIN",
             "CLUSTERDOWN", "UNKNOWN", "NOGROUP", "BUSYGROUP", "BUSYKEY", "UNBLOCKED");

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of all metrics at one moment. It is filled on the event loop, so it uses plain objects and no library.
 ///
-/// A label never contains what a client has sent; the only free text is the name of a node.
+/// The only free texts in labels are the names of nodes, and [of job queues][JobQueueSampler].
 final class Samples {
     private final Map<String, Family> families = new LinkedHashMap<>();
 

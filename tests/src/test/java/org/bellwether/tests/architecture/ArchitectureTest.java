@@ -275,7 +275,7 @@ class ArchitectureTest {
                             JDK,
                             SLF4J,
                             NETTY),
-            module("server.metrics").uses("checks").uses("memory")
+            module("server.metrics").uses("checks", "node.queues").uses("memory")
                     .uses("node.requests", "node.redelivery", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
@@ -302,6 +302,7 @@ class ArchitectureTest {
                     "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
             module("server").uses("checks").uses("server.declared", "node.bootstrap").uses("memory")
                     .uses("node.redelivery", "legacy", "node.writes")
+                    .uses("node.queues", "machine.keyspace")
                     .uses("archive.exporting", "archive.backups", "http.exchange",
                             "resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",

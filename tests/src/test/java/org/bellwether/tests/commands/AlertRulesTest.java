@@ -39,6 +39,7 @@ class AlertRulesTest {
     private static final Path RULES = Path.of("../packaging/monitoring/alerts.yml")
             .toAbsolutePath();
     private static final String WRITES = "bellwether_requests_total{operation=\"write\",outcome=\"%s\"}";
+    private static final String UNATTENDED = "bellwether_job_queue_unattended{pod=\"%s\"}";
     private static final String RISING = "0+60x30";
     /// Rises for one minute, as in a failover.
     private static final String BURST = "0+0x5 60+0x24";
@@ -118,6 +119,12 @@ class AlertRulesTest {
                 fires("BackupChainBroken", "bellwether_backup_chain_broken", "1"),
                 fires("HistoryFull", "bellwether_history_largest_bytes", "95",
                         "bellwether_history_budget_bytes", "100"),
+                fires("QueueWithoutWorker", UNATTENDED.formatted("a"), "1"),
+                // Neither leader alone reports the queue for long enough.
+                fires("QueueWithoutWorker", UNATTENDED.formatted("a"), "1+0x5 stale",
+                        UNATTENDED.formatted("b"), "_x6 0 1+0x5 0+0x17"),
+                // The only worker takes ten minutes for each job.
+                fires("", UNATTENDED.formatted("a"), "0+0x4 1+0x4 ".repeat(3).strip()),
                 fires("SlowSyncs", "bellwether_log_sync_duration_seconds_bucket{le=\"0.5\"}", "0",
                         "bellwether_log_sync_duration_seconds_bucket{le=\"+Inf\"}", RISING),
                 fires("LoopBlocked", "bellwether_loop_delay_max_seconds", "1"),

@@ -59,9 +59,11 @@ final class ClusterSurface implements AutoCloseable {
         ask(Call.of("POST", "/v1/cluster/transfer?to=n1"));
         ask(Call.get("/role/leader"));
         redis = new Jedis(address(4).host(), address(4).port(), Await.TIMEOUT_MILLIS);
-        // Some fields appear only after a slow command, an error or a consumer group.
+        // Some fields appear only after a slow command, an error, a consumer group or a pop.
         redis.configSet("slowlog-log-slower-than", "0");
         redis.sendCommand(Protocol.Command.XGROUP, "CREATE", "stream", "group", "0", "MKSTREAM");
+        redis.rpush("jobs", "first", "second");
+        redis.lpop("jobs");
         assertThrows(JedisDataException.class, () -> redis.get("stream"));
         Await.until("the figures of the peer and the data", () -> metrics().containsAll(List.of(
                 "bellwether_peer_lag_bytes gauge", "bellwether_peer_lag_seconds gauge",

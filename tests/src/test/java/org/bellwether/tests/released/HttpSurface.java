@@ -51,10 +51,11 @@ final class HttpSurface implements AutoCloseable {
         var http = new HttpServer(new SampleStore(), loops.next(), "1",
                 new NodeSecurity(ClusterSecurity.alwaysOpen(loops.next()),
                         new NodeTls(new NodeId(new UUID(0, 1)), List.of()), _ -> false, () -> 0));
-        http.serveMetrics((_, done) -> {
+        http.serveMetrics((_, _, done) -> {
             done.accept("text/plain", new byte[0]);
             return true;
         }, false);
+        http.serveQueues(exchange -> exchange.answer(new JsonObject().reply()));
         http.serveLoad(_ -> new JsonObject(), JsonObject::new);
         server = http.bind(new Address("127.0.0.1", 0),
                 new FrontEnd.Sockets(NioServerSocketChannel::new,

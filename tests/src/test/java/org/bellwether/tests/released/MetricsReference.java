@@ -22,7 +22,7 @@ final class MetricsReference {
                         # Metrics
 
                         Each node serves Prometheus metrics at `/metrics` on its HTTP port. [Monitoring](../monitoring.md) shows how to
-                        scrape them, and has the alerts. The number of time series does not grow with the load or the data.
+                        scrape them, and has the alerts. The number of time series is bounded, whatever the load or the data.
 
                         A gauge described with "whether" is 1 or 0. Nodes also export the usual `jvm_*`, `process_*` and `system_*` metrics.
 
@@ -49,6 +49,7 @@ final class MetricsReference {
                         | Label | Values |
                         |---|---|
                         | `protocol` | `http`, `redis`, `redis_cluster`, `redis_sentinel`, `etcd`; for refused writes of an embedding program, `java` |
+                        | `database`, `key` | Those of a [job queue](../monitoring.md#queues); empty for the sum of the queues that are not named |
                         | `outcome` of requests | `ok` (also for a missing key or a failed condition), `refused` (invalid, or over a limit), \
                         `unavailable` (nothing changed), `unknown` (the write may have been applied) |
                         """);

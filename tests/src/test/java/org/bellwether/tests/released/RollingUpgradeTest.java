@@ -219,6 +219,20 @@ class RollingUpgradeTest {
         Typed.run(Exit.OK, "verify", "--node", http(1));
     }
 
+    @Test
+    void todaysCommandsSayWhatAnOlderNodeLacks() {
+        start(1, OldRelease.V0_3_0::start, "--new");
+        var settings = Typed.run(Exit.OK, "config", "--node", http(1), "--timeout", "30s");
+        assertTrue(settings.contains("redeliver-prefixes") && !settings.contains("redeliver-all"),
+                settings);
+        assertTrue(Typed.run(Exit.USAGE, "config", "redeliver-all", "--node", http(1))
+                .contains("upgrade it"));
+        Typed.run(Exit.USAGE, "config", "redeliver-all", "yes", "--node", http(1));
+        Typed.run(Exit.OK, "config", "redeliver-prefixes", "queue:", "--node", http(1));
+        assertTrue(Typed.run(Exit.UNAVAILABLE, "queues", "--node", http(1)).contains("upgrade it"));
+        Typed.run(Exit.OK, "status", "--node", http(1));
+    }
+
     /// Restarts a node with today's program, while clients wait on the others.
     private void replace(int node, SecureApplication application) {
         var others = NODES.stream().filter(other -> other != node).toList();

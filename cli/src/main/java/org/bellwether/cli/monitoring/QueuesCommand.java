@@ -1,0 +1,93 @@
+package org.bellwether.cli.monitoring;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
+import org.bellwether.cli.terminal.TextTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "queues", description = {
+        "Shows job queues, their workers and their protection.",
+        "A list, sorted set or stream appears once a worker takes from it. You see the queues whose keys you may read."})
+public final class QueuesCommand implements Runnable {
+    static final String PATH = "/v1/queues";
+    private static final int WARNING_NAMES_MAX = 5;
+
+    @Option(names = "--json", description = "Print the JSON response of `GET /v1/queues`.")
+    private boolean json;
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public void run() {
+        var answer = nodes.clientOfAnyLocalNode().ask(Call.get(PATH));
+        if (answer.status() == 404) {
+            throw new Failure(Exit.UNAVAILABLE,
+                    answer.node() + " runs a release that does not report queues; upgrade it");
+        }
+        var report = NodeJson.object(answer);
+        if (json) {
+            System.out.println(Printable.json(answer.text()));
+            return;
+        }
+        var queues = NodeJson.objects(report, "queues");
+        if (queues.isEmpty())
+            System.out.println("no queues; one appears when a worker takes from it");
+        else
+            System.out.print(table(queues));
+        long omitted = NodeJson.number(report, "omitted");
+        if (omitted > 0) System.out.println("and " + omitted + " more");
+        warnOfRisk(report);
+    }
+
+    private static TextTable table(List<Map<?, ?>> queues) {
+        var table = new TextTable().row("LENGTH", "WAITING", "POPS/S", "LAST POP", "REDELIVERED",
+                "PROTECTION", "TYPE", "DATABASE", "KEY");
+        for (var queue : queues) {
+            long sincePop = NodeJson.number(queue, "last_pop_ms");
+            table.row(NodeJson.text(queue, "length"), NodeJson.text(queue, "waiting"),
+                    String.format(Locale.ROOT, "%.1f", popsPerSecond(queue)),
+                    sincePop < 0 ? "-" : Cells.time(sincePop) + " ago",
+                    NodeJson.text(queue, "redelivered"), NodeJson.text(queue, "protection"),
+                    NodeJson.text(queue, "type"), NodeJson.text(queue, "database"),
+                    Cells.key(queue));
+        }
+        return table;
+    }
+
+    private static double popsPerSecond(Map<?, ?> queue) {
+        return queue.get("pops_per_second") instanceof Number rate ? rate.doubleValue() : 0;
+    }
+
+    /// Names the busiest queues that could lose jobs, if the report has any.
+    static void warnOfRisk(Map<?, ?> report) {
+        warnOfRisk(report, false, "`bell config redeliver-all yes` protects them");
+        warnOfRisk(report, true, "redelivery is on, but did not keep their last pops"
+                + " (see docs/redelivery.md)");
+    }
+
+    private static void warnOfRisk(Map<?, ?> report, boolean isCovered, String advice) {
+        var names = NodeJson.objects(report, "queues").stream()
+                .filter(queue -> Boolean.TRUE.equals(queue.get("at_risk")))
+                .filter(queue -> Boolean.TRUE.equals(queue.get("covered")) == isCovered)
+                .sorted(Comparator.comparingDouble(QueuesCommand::popsPerSecond).reversed())
+                .map(Cells::key).distinct().toList();
+        if (names.isEmpty()) return;
+        int more = names.size() - WARNING_NAMES_MAX;
+        System.out.println("warning: a node failure can lose jobs of "
+                + names.stream().limit(WARNING_NAMES_MAX)
+                        .collect(Collectors.joining("', '", "'", "'"))
+                + (more > 0 ? " and " + more + " more" : "") + "; " + advice);
+    }
+}

@@ -1,0 +1,76 @@
+package org.bellwether.server;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Locale;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Setting;
+import org.bellwether.frontend.security.Access;
+import org.bellwether.frontend.security.Right;
+import org.bellwether.http.exchange.Exchange;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.ProblemResponse;
+import org.bellwether.machine.keyspace.QueuePrefixes;
+import org.bellwether.node.Node;
+import org.bellwether.node.queues.QueueFigures;
+import org.bellwether.node.queues.QueueFigures.Protection;
+import org.bellwether.node.queues.QueueReport;
+
+/// `/v1/queues`: the job queues whose keys the client may read. Used on the event loop.
+final class QueuesRoute {
+    /// A queue counts as busy for this long after a pop.
+    private static final Duration BUSY = Duration.ofHours(1);
+    /// Rows keep their places while the figures change.
+    private static final Comparator<QueueFigures> ORDER = Comparator
+            .comparing((QueueFigures queue) -> !queue.isInRegularUse())
+            .thenComparingInt(QueueFigures::database).thenComparing(QueueFigures::key);
+
+    private final Node node;
+
+    QueuesRoute(Node node) {
+        this.node = node;
+    }
+
+    void answer(Exchange exchange) {
+        node.queues().fetch(report -> exchange.answer(switch (report) {
+            case QueueReport.Listed listed ->
+                describe(listed, exchange.store().access()).reply().ofStoredData();
+            case QueueReport.Unavailable(String why) -> ProblemResponse.notReady(why);
+        }));
+    }
+
+    private JsonObject describe(QueueReport.Listed report, Access access) {
+        var settings = QueuePrefixes.of(node.store().settings());
+        var queues = report.queues().stream()
+                .filter(queue -> access.allows(Right.READ, queue.key())).sorted(ORDER)
+                .map(queue -> describe(queue).with("covered", settings.cover(queue.key())))
+                .toList();
+        boolean readsAllKeys = access.allowsAll(Right.READ, Bytes.EMPTY);
+        return new JsonObject().with("queues", queues)
+                .with("step_ms", QueueFigures.HISTORY_STEP.toMillis())
+                .withPresent("omitted", readsAllKeys ? report.omitted() : null)
+                .withPresent("redelivery", access.isAdmin() ? redelivery() : null);
+    }
+
+    private static JsonObject describe(QueueFigures queue) {
+        var sincePop = queue.sinceLastPop();
+        boolean isBusy = queue.isInRegularUse() && sincePop != null && sincePop.compareTo(BUSY) < 0;
+        return new JsonObject().with("database", queue.database()).withBytes("key", queue.key())
+                .with("type", queue.type()).with("length", queue.length())
+                .with("waiting", queue.waiting()).with("pops", queue.pops())
+                .with("pops_per_second", Math.round(100 * queue.popsPerSecond()) / 100.0)
+                .with("last_pop_ms", sincePop == null ? null : sincePop.toMillis())
+                .with("redelivered", queue.redelivered())
+                .with("protection", queue.protection().name().toLowerCase(Locale.ROOT))
+                .with("at_risk", isBusy && queue.protection() == Protection.NONE)
+                .with("lengths", queue.lengths());
+    }
+
+    private JsonObject redelivery() {
+        var settings = node.store().settings();
+        return new JsonObject().with("all", QueuePrefixes.of(settings).coversAll())
+                .with("prefixes", settings.list(Setting.REDELIVER_PREFIXES))
+                .with("exclude", settings.list(Setting.REDELIVER_EXCLUDE))
+                .with("kept_pops", node.redelivery().figures().keptPops());
+    }
+}
