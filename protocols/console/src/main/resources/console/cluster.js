@@ -6,7 +6,7 @@ import {ask} from './dialog.js';
 import {clock, count, counted, duration, size} from './format.js';
 import {toneOf, TROUBLES} from './health.js';
 import {Picture, roleOf} from './picture.js';
-import {Redelivery} from './redelivery.js';
+import {Queues} from './queues.js';
 import {html, Problem, useEffect, useLoaded, useState} from './view.js';
 
 /** @typedef {{number: number, time: ?string, kind: string, text: string}} */
@@ -142,10 +142,10 @@ export function ClusterPage({cluster, session, controls}) {
         ${dev && html`<${DevLoad} isOn=${hasLoad} />`}
       </section>
     </div>
+    ${session.read.length > 0 && html`<${Queues} />`}
     <div class="columns">
       ${session.admin && html`<${Events} situation=${[cluster.term, ...members.map(member => roleOf(member) + member.up)].join()} />`}
       <${Backups} cluster=${cluster} isAdmin=${session.admin} />
-      ${session.admin && html`<${Redelivery} members=${members} />`}
       <${Import} cluster=${cluster} />
     </div>`;
 }

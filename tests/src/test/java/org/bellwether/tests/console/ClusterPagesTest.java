@@ -1,5 +1,6 @@
 package org.bellwether.tests.console;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -10,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
+import java.util.List;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
@@ -113,8 +115,8 @@ class ClusterPagesTest extends InBrowser {
     }
 
     @Test
-    void zonesAndRedeliveredJobsAreShown() throws Exception {
-        var panel = "[aria-label=Redelivery]";
+    void zonesQueuesAndRedeliveredJobsAreShown() throws Exception {
+        var panel = "[aria-label=Queues]";
         try (var cluster = TestCluster.withRedis(dir, "--zone", "west-1")) {
             int leader = cluster.awaitLeader(cluster.nodes());
             int other = cluster.others(leader).getFirst();
@@ -128,10 +130,27 @@ class ClusterPagesTest extends InBrowser {
                 worker.brpop(0, "queue:mail");
                 cluster.kill(other);
             }
-            browser.await(panel, "n" + other + "\tunknown");
+            browser.await(panel, "Redelivery is on for queue:");
             cluster.start(other);
-            browser.await(panel, "\t0\t1");
-            lookAt("redelivery");
+            browser.await(panel, " ago\t1\tlist");
+
+            try (var worker = connect(cluster.resp(leader))) {
+                for (var name : List.of("default", "tokens", "<img src=x>", "\0\377",
+                        "long".repeat(50))) {
+                    var key = name.getBytes(ISO_8859_1);
+                    for (int job = 0; job < 20; job++) {
+                        worker.lpush(key, key, key);
+                        worker.rpop(key);
+                    }
+                }
+                worker.configSet("redeliver-exclude", "tokens");
+                browser.await(panel, "A node failure can lose jobs of 4 busy queues.");
+                for (var name : List.of("<img src=x>", "\\x00\\xff", "long…"))
+                    browser.await(panel, name + "\t20");
+                lookAt("queues", panel);
+                worker.configSet("redeliver-all", "yes");
+                browser.await(panel, "Redelivery is on for all queues, except tokens");
+            }
         }
     }
 

@@ -54,11 +54,17 @@ abstract class InBrowser {
 
     /// Checks that the page fits a desk and a phone, and saves its pictures in `target/screenshots`.
     void lookAt(String name) throws IOException {
+        lookAt(name, "body");
+    }
+
+    /// @param selector of the part that the pictures must show
+    void lookAt(String name, String selector) throws IOException {
         var folder = Files.createDirectories(Path.of("target", "screenshots"));
         for (int width : List.of(390, 1200)) {
             browser.resize(width, 800);
             Await.until(name + " to fit " + width + " pixels", () -> browser
                     .evaluate("document.documentElement.scrollWidth <= " + width).equals("true"));
+            browser.evaluate("document.querySelector('" + selector + "').scrollIntoView()");
             for (var scheme : List.of("dark", "light")) {
                 browser.prefer(scheme);
                 browser.evaluate("Promise.allSettled(document.getAnimations()"
