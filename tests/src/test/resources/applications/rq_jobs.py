@@ -2,8 +2,13 @@
 import os
 import runpy
 import sys
+import threading
+import time
+from datetime import timedelta
 
+from redis import RedisError
 from rq import Queue, Retry, Worker, get_current_job
+from rq.scheduler import RQScheduler
 
 RETRIES = 3
 
@@ -18,6 +23,27 @@ def work(job):
     say(f'done {job}')
 
 
+def add(job):
+    # Without an interval, the worker ignores an error of the request that stores the retry.
+    options = dict(job_id=job, retry=Retry(RETRIES, interval=1))
+    if job.startswith('delayed'):
+        queue.enqueue_in(timedelta(seconds=1), '__main__.work', job, **options)
+    else:
+        queue.enqueue('__main__.work', job, **options)
+
+
+def run_scheduler():
+    """A worker's own scheduler exits at a connection error, and stays down for ten minutes."""
+    scheduler = RQScheduler([queue], queue.connection)
+    scheduler.prepare_registries([queue.name])
+    while True:
+        try:
+            scheduler.enqueue_scheduled_jobs()
+        except RedisError as error:
+            say(f'error {error!r}')
+        time.sleep(scheduler.interval)
+
+
 role, target = sys.argv[1:]
 settings = runpy.run_path(target)
 queue = Queue(connection=settings['connection'])
@@ -25,9 +51,10 @@ say('ready')
 if role == 'work':
     Worker([queue], connection=queue.connection).work(logging_level='WARNING')
 else:
+    threading.Thread(target=run_scheduler, daemon=True).start()
     for request in map(str.strip, sys.stdin):
         try:
-            queue.enqueue('__main__.work', request, job_id=request, retry=Retry(RETRIES))
+            add(request)
             say(f'added {request}')
         except Exception as error:
             say(f'failed {request} {error!r}')

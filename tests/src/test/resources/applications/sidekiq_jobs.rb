@@ -12,7 +12,8 @@ class Work
   sidekiq_retry_in { 1 }
 
   def perform(id)
-    raise 'first attempt' if id.start_with?('retried') && !Thread.current[:repeated]
+    # The empty backtrace keeps the log short.
+    raise RuntimeError, 'first attempt', [] if id.start_with?('retried') && !Thread.current[:repeated]
 
     say "done #{id}"
   end
@@ -31,6 +32,11 @@ def add(id)
   when /^delayed/ then Work.perform_in(1, id)
   else Work.perform_async(id)
   end
+end
+
+# A line with several IDs stands for scheduled jobs that become due at the same moment.
+def schedule_together(ids)
+  Sidekiq::Client.push_bulk('class' => Work, 'args' => ids.zip, 'at' => Time.now.to_f + 1)
 end
 
 # Brings jobs into a state: see BacklogsTest.
@@ -53,7 +59,7 @@ if role == 'fill'
   fill(*backlog)
 elsif role == 'work'
   Sidekiq.logger.level = Logger::WARN
-  Sidekiq.options[:poll_interval_average] = 1
+  Sidekiq.options[:poll_interval_average] ||= 1
   Sidekiq.server_middleware { |chain| chain.add NoteRepetition }
   Sidekiq.on(:startup) { say 'ready' }
   # The command insists on a file with the jobs, which are loaded already.
@@ -62,10 +68,11 @@ elsif role == 'work'
   Sidekiq::CLI.instance.run
 else
   say 'ready'
-  $stdin.each_line(chomp: true) do |id|
-    add(id)
-    say "added #{id}"
+  $stdin.each_line do |line|
+    ids = line.split
+    ids.one? ? add(ids.first) : schedule_together(ids)
+    ids.each { |id| say "added #{id}" }
   rescue Redis::BaseError => e
-    say "failed #{id} #{e.message}"
+    ids.each { |id| say "failed #{id} #{e.message}" }
   end
 end

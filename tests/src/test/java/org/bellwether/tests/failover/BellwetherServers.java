@@ -1,25 +1,33 @@
 package org.bellwether.tests.failover;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.manual.ManualPage;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
-/// A cluster with default timing, redelivery, and the manual's configuration of HAProxy without TLS.
+/// A secure cluster with default timing, redelivery, and the manual's configuration of HAProxy.
 final class BellwetherServers implements ReplicatedServers {
     private final TestCluster cluster;
+    private final Path caFile;
 
     BellwetherServers(Path dir) throws StartException {
-        cluster = TestCluster.withRedis(dir, "--drain", "2s");
+        cluster = TestCluster.secureForFaults(dir, "--drain", "2s");
+        caFile = dir.resolve("ca.pem");
     }
 
-    void turnRedeliveryOn() {
+    /// Saves the CA certificate, and enables redelivery.
+    void configure() throws IOException, InterruptedException {
+        Files.writeString(caFile, cluster.get(awaitHealthy(), "/v1/ca.pem"));
         try (var client = connect(awaitHealthy())) {
-            client.configSet("redeliver-prefixes", "queue: celery rq:queue:");
+            client.configSet("redeliver-all", "yes");
         }
     }
 
@@ -31,8 +39,23 @@ final class BellwetherServers implements ReplicatedServers {
         }
     }
 
+    @SuppressWarnings("deprecation") // The replacement takes no SSLContext.
     private Jedis connect(int node) {
-        return new Jedis("127.0.0.1", cluster.resp(node).port(), Await.TIMEOUT_MILLIS);
+        try {
+            var tls = ClientTls.trusting(Files.readString(caFile));
+            return new Jedis("127.0.0.1", cluster.resp(node).port(),
+                    DefaultJedisClientConfig.builder().ssl(true)
+                            .sslSocketFactory(tls.context().getSocketFactory()).user(USER)
+                            .password(PASSWORD).serverDefaultProtocol()
+                            .timeoutMillis(Await.TIMEOUT_MILLIS).build());
+        } catch (IOException broken) {
+            throw new UncheckedIOException(broken);
+        }
+    }
+
+    @Override
+    public Path caFile() {
+        return caFile;
     }
 
     @Override
@@ -43,7 +66,8 @@ final class BellwetherServers implements ReplicatedServers {
     @Override
     public String haProxyConfig(int port) throws IOException {
         var config = ManualPage.block(Path.of("../docs/one-address.md"), "haproxy", "")
-                .replace(":6379", ":" + port).replaceFirst("port 7401 check-ssl ca-file \\S+", "");
+                .replace(":6379", ":" + port).replace("port 7401 ", "")
+                .replace("/etc/haproxy/ca.pem", caFile.toString());
         for (int node : NODES) {
             config = config.replace("10.0.0." + node + ":6401",
                     cluster.resp(node) + " port " + cluster.http(node).port());

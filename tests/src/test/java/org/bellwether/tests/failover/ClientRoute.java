@@ -1,73 +1,140 @@
 package org.bellwether.tests.failover;
 
+import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.tests.redis.QueueLibrary;
 
-/// How a library finds a server. The settings are those of `docs/job-queues.md`, without TLS and users.
+/// How a library finds a server. The settings follow `docs/job-queues.md`.
+///
+/// Sidekiq, Celery and Huey drop a job that they have received if a later request for it fails, such
+/// as the one that stores its retry. Their settings repeat such requests for longer than a failover
+/// takes, so the test needs no tolerance for lost jobs.
 enum ClientRoute {
     HAPROXY, SENTINEL;
+
+    private static final String PYTHON_LOGIN = """
+            login = dict(username='USER', password='PASSWORD', ssl=True, ssl_ca_certs='CA_FILE')
+            """;
 
     /// Returns the file of settings for the library's program.
     ///
     /// @param ports of HAProxy, or of the Sentinels
-    String settings(QueueLibrary library, int database, List<Integer> ports) {
-        return (this == HAPROXY ? ofHaProxy(library) : ofSentinel(library))
-                .replace("PORTS", ports.toString()).replace("PORT", ports.getFirst().toString())
+    String settings(QueueLibrary library, int database, List<Integer> ports, Path caFile) {
+        var template = switch (library) {
+            case SIDEKIQ -> sidekiq();
+            case CELERY -> celery();
+            case RQ -> redisPy();
+            case HUEY -> huey("RedisHuey");
+            case HUEY_PRIORITY -> huey("PriorityRedisHuey");
+            case BULLMQ -> bullMq();
+            case LARAVEL -> throw new IllegalArgumentException("Laravel is not measured");
+        };
+        return template.replace("PORTS", ports.toString())
+                .replace("PORT", ports.getFirst().toString())
                 .replace("DATABASE", Integer.toString(database))
-                + common(library);
+                .replace("USER", ReplicatedServers.USER)
+                .replace("PASSWORD", ReplicatedServers.PASSWORD)
+                .replace("CA_FILE", caFile.toString());
     }
 
-    private static String ofHaProxy(QueueLibrary library) {
-        return switch (library) {
-            case SIDEKIQ -> "redis = { url: 'redis://127.0.0.1:PORT/DATABASE' }\n";
-            case CELERY -> """
-                    broker_url = 'redis://127.0.0.1:PORT/DATABASE'
+    /// Each Sidekiq process has a scheduler. The worker has those of eight, so that a fault is likely
+    /// to meet a job on its way out of the schedule.
+    private String sidekiq() {
+        var address = switch (this) {
+            case HAPROXY -> "redis = { url: 'rediss://127.0.0.1:PORT/DATABASE' }";
+            case SENTINEL -> """
+                    sentinels = PORTS.map { |port| { host: '127.0.0.1', port: port, **login } }
+                    redis = { url: 'rediss://mymaster/DATABASE', sentinels: sentinels }
+                    """;
+        };
+        return """
+                login = { username: 'USER', password: 'PASSWORD' }
+                %s
+                redis.merge!(ssl: true, ssl_params: { ca_file: 'CA_FILE' }, **login)
+                redis.merge!(reconnect_attempts: 30, reconnect_delay: 0.1, reconnect_delay_max: 1)
+                Sidekiq.configure_server { |config| config.redis = redis.merge(size: 16) }
+                Sidekiq.configure_client { |config| config.redis = redis }
+                Sidekiq.options[:poll_interval_average] = 0.5
+                Sidekiq.on(:startup) { 7.times { Sidekiq::Scheduled::Poller.new.start } }
+                Redis::Client.prepend(Module.new do
+                  def establish_connection
+                    super
+                  rescue Errno::ECONNRESET, OpenSSL::SSL::SSLError => e
+                    raise Redis::CannotConnectError, e.message
+                  end
+                end)
+                """.formatted(address);
+    }
+
+    private String celery() {
+        var address = switch (this) {
+            case HAPROXY -> """
+                    broker_url = 'rediss://USER:PASSWORD@127.0.0.1:PORT/DATABASE'
                     broker_transport_options = {}
                     """;
-            case RQ -> """
-                    from redis import Redis
-                    connection = Redis('127.0.0.1', PORT, DATABASE)
+            case SENTINEL -> PYTHON_LOGIN + """
+                    broker_url = ';'.join(f'sentinel://USER:PASSWORD@127.0.0.1:{port}/DATABASE'
+                                          for port in PORTS)
+                    broker_transport_options = {'master_name': 'mymaster', 'sentinel_kwargs': login}
                     """;
-            case BULLMQ -> "module.exports = { host: '127.0.0.1', port: PORT, db: DATABASE };";
-            case LARAVEL -> throw new IllegalArgumentException();
         };
+        // By default, Celery runs a job that it has recorded and then dropped after an hour.
+        return address + """
+                broker_transport_options['visibility_timeout'] = 20
+                broker_use_ssl = {'ssl_cert_reqs': 'required', 'ssl_ca_certs': 'CA_FILE'}
+                task_acks_late = True
+                task_publish_retry_policy = dict(max_retries=60, interval_start=0,
+                                                 interval_step=0.2, interval_max=0.5)
+                """;
     }
 
-    private static String ofSentinel(QueueLibrary library) {
-        return switch (library) {
-            case SIDEKIQ -> """
-                    sentinels = PORTS.map { |port| { host: '127.0.0.1', port: port } }
-                    redis = { url: 'redis://mymaster/DATABASE', sentinels: sentinels }
+    private String redisPy() {
+        return PYTHON_LOGIN + switch (this) {
+            case HAPROXY -> """
+                    from redis import Redis
+                    connection = Redis('127.0.0.1', PORT, DATABASE, **login)
                     """;
-            case CELERY -> """
-                    broker_url = ';'.join(f'sentinel://127.0.0.1:{port}/DATABASE' for port in PORTS)
-                    broker_transport_options = {'master_name': 'mymaster'}
-                    """;
-            case RQ -> """
+            case SENTINEL -> """
                     from redis import Sentinel
-                    sentinel = Sentinel([('127.0.0.1', port) for port in PORTS])
+                    nodes = [('127.0.0.1', port) for port in PORTS]
+                    sentinel = Sentinel(nodes, sentinel_kwargs=login, **login)
                     connection = sentinel.master_for('mymaster', db=DATABASE)
                     """;
-            case BULLMQ -> """
-                    const sentinels = PORTS.map((port) => ({ host: '127.0.0.1', port }));
-                    module.exports = { name: 'mymaster', sentinels, db: DATABASE };
-                    """;
-            case LARAVEL -> throw new IllegalArgumentException();
         };
     }
 
-    private static String common(QueueLibrary library) {
-        return switch (library) {
-            case SIDEKIQ -> """
-                    Sidekiq.configure_server { |config| config.redis = redis }
-                    Sidekiq.configure_client { |config| config.redis = redis }
+    /// The option `retry` of redis-py 4 does not cover the transactions that Huey sends for each job.
+    private String huey(String className) {
+        return redisPy() + """
+                import logging
+                from huey import %1$s
+                from redis import RedisError
+                from redis.backoff import ConstantBackoff
+                from redis.retry import Retry
+
+                def retrying(call):
+                    retry = Retry(ConstantBackoff(0.5), 60, (RedisError,))
+                    return lambda *args, **options: retry.call_with_retry(
+                        lambda: call(*args, **options), lambda error: logging.warning(repr(error)))
+
+                huey = %1$s('jobs', connection_pool=connection.connection_pool)
+                for name in 'enqueue', 'add_to_schedule', 'peek_data', 'pop_data', 'put_data':
+                    setattr(huey.storage, name, retrying(getattr(huey.storage, name)))
+                """.formatted(className);
+    }
+
+    private String bullMq() {
+        var address = switch (this) {
+            case HAPROXY -> "host: '127.0.0.1', port: PORT";
+            case SENTINEL -> """
+                    name: 'mymaster', sentinels: PORTS.map((port) => ({ host: '127.0.0.1', port })),
+                    sentinelUsername: 'USER', sentinelPassword: 'PASSWORD',
+                    sentinelTLS: tls, enableTLSForSentinelMode: true
                     """;
-            // By default, Celery runs a job that it has recorded and then dropped after an hour.
-            case CELERY -> """
-                    task_acks_late = True
-                    broker_transport_options['visibility_timeout'] = 20
-                    """;
-            case RQ, BULLMQ, LARAVEL -> "";
         };
+        return """
+                const tls = { ca: require('node:fs').readFileSync('CA_FILE') };
+                module.exports = { username: 'USER', password: 'PASSWORD', tls, db: DATABASE, %s };
+                """.formatted(address);
     }
 }

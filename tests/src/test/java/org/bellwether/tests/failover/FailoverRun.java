@@ -1,5 +1,6 @@
 package org.bellwether.tests.failover;
 
+import static org.bellwether.tests.failover.JobLoad.TICKS_PER_SECOND;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
-import org.bellwether.cli.terminal.TextTable;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Terminal;
@@ -32,10 +32,10 @@ final class FailoverRun implements AutoCloseable {
     private static final String PAUSES = "pauses";
     private static final String KILLS = "kills";
     private static final List<QueueLibrary> LIBRARIES = Stream
-            .of(System.getProperty("bellwether.failover.libraries", "sidekiq,celery,rq,bullmq")
+            .of(System.getProperty("bellwether.failover.libraries",
+                    "sidekiq,celery,rq,bullmq,huey,huey_priority")
                     .toUpperCase(Locale.ROOT).split(",", -1))
             .map(QueueLibrary::valueOf).toList();
-    private static final int TICKS_PER_SECOND = 20;
     /// HAProxy needs two seconds to use a server again.
     private static final int TICKS_BETWEEN_EVENTS = 2 * TICKS_PER_SECOND;
     /// Celery looks for dropped jobs every 100 s.
@@ -43,6 +43,7 @@ final class FailoverRun implements AutoCloseable {
 
     private final ReplicatedServers servers;
     private final List<QueueApplication> applications = new ArrayList<>();
+    private final List<JobLoad> loads = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger ticks = new AtomicInteger();
     private @Nullable BellProcess haProxy;
@@ -60,16 +61,21 @@ final class FailoverRun implements AutoCloseable {
         haProxy = BellProcess.startAs(List.of("haproxy", "-db", "-f"), Files
                 .writeString(dir.resolve("haproxy.cfg"), servers.haProxyConfig(port)).toString());
         for (var library : LIBRARIES) {
-            var program = library.program();
+            // redis-py would parse all public CAs for each connection, and RQ connects for each job.
+            var program = Stream.concat(Stream.of("env", "SSL_CERT_FILE=" + servers.caFile()),
+                    library.program().stream()).toList();
             for (var route : ClientRoute.values()) {
                 var name = (library + "-" + route).toLowerCase(Locale.ROOT);
                 var settings = route.settings(library, applications.size(),
-                        route == ClientRoute.HAPROXY ? List.of(port) : servers.sentinelPorts());
+                        route == ClientRoute.HAPROXY ? List.of(port) : servers.sentinelPorts(),
+                        servers.caFile());
                 applications.add(new QueueApplication(name, library, program,
                         Files.writeString(dir.resolve(name), settings)));
+                loads.add(new JobLoad(applications.getLast()));
+                // If all programs started at once, the servers would miss their heartbeats.
+                applications.getLast().awaitReady();
             }
         }
-        applications.forEach(QueueApplication::awaitReady);
         var _ = timer.scheduleWithFixedDelay(this::onTimer, 0, 1_000 / TICKS_PER_SECOND,
                 TimeUnit.MILLISECONDS);
     }
@@ -77,20 +83,8 @@ final class FailoverRun implements AutoCloseable {
     private void onTimer() {
         int tick = ticks.incrementAndGet();
         var current = phase;
-        for (var each : applications) {
-            each.supervise();
-            if (current != null && tick % (TICKS_PER_SECOND / jobsPerSecond(each.library())) == 0)
-                each.requestJob(current + "-" + tick);
-        }
-    }
-
-    /// Together they leave most of two cores to the servers. RQ starts a process for each job.
-    private static int jobsPerSecond(QueueLibrary library) {
-        return switch (library) {
-            case SIDEKIQ -> 20;
-            case CELERY, BULLMQ, LARAVEL -> 5;
-            case RQ -> 2;
-        };
+        applications.forEach(QueueApplication::supervise);
+        if (current != null) loads.forEach(load -> load.onTick(current, tick));
     }
 
     List<QueueApplication> applications() {
@@ -104,7 +98,7 @@ final class FailoverRun implements AutoCloseable {
         repeat(RESTARTS, 1, leader -> {
             for (int node : ReplicatedServers.others(leader)) {
                 restart(node);
-                awaitWork();
+                awaitWork(RESTARTS);
             }
             restart(leader);
         });
@@ -132,28 +126,29 @@ final class FailoverRun implements AutoCloseable {
 
     /// @param event gets the leader
     private void repeat(String name, int usualCount, IntConsumer event) {
+        int count = Integer.getInteger("bellwether.failover." + name, usualCount);
+        if (count == 0) return;
         phase = name;
-        for (int i = 0; i < Integer.getInteger("bellwether.failover." + name, usualCount); i++) {
-            awaitWork();
+        for (int i = 0; i < count; i++) {
+            awaitWork(name);
             int leader = servers.awaitHealthy();
-            System.out.printf("%tT %s %d: n%d leads, job %s%n", LocalTime.now(ZoneOffset.UTC), name,
-                    i + 1, leader, ticks);
+            loads.forEach(load -> load.scheduleBacklog(name));
+            // The schedulers poll at different moments, so they take turns to time the event.
+            loads.get(i % loads.size()).awaitScheduler();
+            System.out.printf("%tT %s %d: n%d leads%n", LocalTime.now(ZoneOffset.UTC), name, i + 1,
+                    leader);
             event.accept(leader);
         }
-        awaitWork();
+        awaitWork(name);
         phase = null;
     }
 
-    /// Each event must meet workers that are connected and busy.
-    private void awaitWork() {
+    /// Waits until all workers are connected, and their schedulers have caught up.
+    private void awaitWork(String phaseName) {
         servers.awaitHealthy();
-        var before = applications.stream().map(QueueApplication::runs).toList();
+        loads.forEach(load -> load.scheduleOne(phaseName));
         awaitTicks(TICKS_BETWEEN_EVENTS);
-        for (int i = 0; i < applications.size(); i++) {
-            var application = applications.get(i);
-            int runs = before.get(i);
-            Await.until(application.name() + " to work", () -> application.runs() > runs);
-        }
+        loads.forEach(JobLoad::awaitScheduler);
     }
 
     private void awaitTicks(int count) {
@@ -177,26 +172,15 @@ final class FailoverRun implements AutoCloseable {
         return applications.stream().mapToInt(QueueApplication::runs).sum();
     }
 
-    private String table() {
-        var table = new TextTable().row("APPLICATION", "PHASE", "ADDED", "LOST", "TWICE",
-                "FAILED TO ADD", "WORKER EXITS");
-        for (var each : applications) {
-            for (var name : List.of(HANDOVERS, RESTARTS, PAUSES, KILLS, "")) {
-                table.row(each.name(), name.isEmpty() ? "all" : name, "" + each.added(name).size(),
-                        "" + each.missing(name).size(), "" + each.repeated(name).size(),
-                        "" + each.refused(name), name.isEmpty() ? "" + each.exits().size() : "");
-            }
-        }
-        return table.toString();
-    }
-
     /// Prints the counts, and saves the output of the programs below `target/failover`.
     @Override
     public void close() throws IOException {
         timer.shutdownNow();
         applications.forEach(QueueApplication::close);
         if (haProxy != null) haProxy.close();
-        System.out.print(table());
+        System.out.println(
+                FailoverReport.byPhase(applications, List.of(HANDOVERS, RESTARTS, PAUSES, KILLS)));
+        System.out.print(FailoverReport.totals(applications));
         var logs = Files.createDirectories(
                 Path.of("target/failover", servers.getClass().getSimpleName()));
         for (var each : applications)

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.redis.ApplicationCluster;
 import org.bellwether.tests.redis.QueueLibrary;
@@ -44,7 +45,10 @@ public final class QueueApplication implements AutoCloseable {
 
     public synchronized void awaitReady() {
         producer.awaitLine("ready");
-        workers.getLast().awaitLine("ready");
+        Await.until(() -> "a worker of " + name + ":\n" + String.join("\n", complaints()), () -> {
+            supervise();
+            return workers.getLast().lines().contains("ready");
+        });
     }
 
     public synchronized void supervise() {
@@ -55,10 +59,19 @@ public final class QueueApplication implements AutoCloseable {
         return library;
     }
 
-    /// @param id begins with the name of the phase
+    /// @param id begins with the kind of the job
     public synchronized void requestJob(String id) {
         producer.type(id);
         requests++;
+    }
+
+    /// Sidekiq gets them in one line, because its schedulers would keep up with single requests.
+    synchronized void requestScheduledJobs(List<String> ids) {
+        if (library == QueueLibrary.SIDEKIQ)
+            producer.type(String.join(" ", ids));
+        else
+            ids.forEach(producer::type);
+        requests += ids.size();
     }
 
     public synchronized int runs() {
@@ -69,32 +82,32 @@ public final class QueueApplication implements AutoCloseable {
         return added("").size() + refused("") == requests;
     }
 
-    // These return the jobs of a phase, or all jobs for an empty one.
+    // These return the jobs whose IDs contain a part, such as a kind or a phase.
 
-    List<String> added(String phase) {
-        return reported(List.of(producer), "added", phase);
+    List<String> added(String part) {
+        return reported(List.of(producer), "added", part);
     }
 
-    int refused(String phase) {
-        return reported(List.of(producer), "failed", phase).size();
+    int refused(String part) {
+        return reported(List.of(producer), "failed", part).size();
     }
 
-    private synchronized List<String> done(String phase) {
-        return reported(workers, "done", phase);
+    synchronized List<String> done(String part) {
+        return reported(workers, "done", part);
     }
 
-    public List<String> missing(String phase) {
-        var done = new HashSet<>(done(phase));
-        return added(phase).stream().filter(id -> !done.contains(id)).toList();
+    public List<String> missing(String part) {
+        var done = new HashSet<>(done(part));
+        return added(part).stream().filter(id -> !done.contains(id)).toList();
     }
 
-    List<String> repeated(String phase) {
+    List<String> repeated(String part) {
         var seen = new HashSet<String>();
-        return done(phase).stream().filter(id -> !seen.add(id)).distinct().toList();
+        return done(part).stream().filter(id -> !seen.add(id)).distinct().toList();
     }
 
-    private static List<String> reported(List<BellProcess> programs, String word, String phase) {
-        return ApplicationCluster.reported(programs, word).filter(id -> id.startsWith(phase))
+    private static List<String> reported(List<BellProcess> programs, String word, String part) {
+        return ApplicationCluster.reported(programs, word).filter(id -> id.contains(part))
                 .toList();
     }
 

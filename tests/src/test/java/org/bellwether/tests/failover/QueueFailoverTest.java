@@ -30,7 +30,7 @@ class QueueFailoverTest {
             return;
         }
         try (var servers = new BellwetherServers(dir); var run = new FailoverRun(servers)) {
-            servers.turnRedeliveryOn();
+            servers.configure();
             run.start(dir);
             run.runPlannedEvents(() -> {
                 run.awaitLastJobs();

@@ -1,11 +1,18 @@
 package org.bellwether.tests.failover;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import org.bellwether.frontend.tls.InitialSecurity;
+import org.bellwether.tests.harness.TestCluster;
 
-/// Three servers on loopback, numbered from 1, of which one leads.
+/// Three servers on loopback, numbered from 1, of which one leads. Clients use TLS and a password.
 interface ReplicatedServers extends AutoCloseable {
     List<Integer> NODES = List.of(1, 2, 3);
+    String USER = InitialSecurity.ADMIN;
+    String PASSWORD = TestCluster.ADMIN_PASSWORD;
+
+    Path caFile();
 
     List<Integer> sentinelPorts();
 

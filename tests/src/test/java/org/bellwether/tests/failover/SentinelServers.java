@@ -1,5 +1,8 @@
 package org.bellwether.tests.failover;
 
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,11 +28,12 @@ final class SentinelServers implements ReplicatedServers {
     private static final String NAME = "mymaster";
 
     private final Path dir;
-    private final int firstPort = Ports.row(2 * NODES.size());
+    private final int firstPort = Ports.row(4 * NODES.size());
     private final Map<Integer, BellProcess> byPort = new HashMap<>();
 
     SentinelServers(Path dir) {
         this.dir = dir;
+        createCertificate();
         NODES.forEach(node -> startServer(node, 1));
         // The time after which a server counts as down is Bellwether's election timeout.
         sentinelPorts().forEach(port -> start(port, """
@@ -37,6 +41,24 @@ final class SentinelServers implements ReplicatedServers {
                 sentinel down-after-milliseconds mymaster 1000
                 sentinel failover-timeout mymaster 5000
                 """.formatted(port(1)), "--sentinel"));
+    }
+
+    private void createCertificate() {
+        var openssl = BellProcess.startAs(List.of("openssl"), "req", "-x509", "-newkey", "ec",
+                "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=redis", "-addext",
+                "subjectAltName=IP:127.0.0.1", "-keyout", keyFile().toString(), "-out",
+                caFile().toString());
+        assertEquals(0, openssl.awaitExit(), openssl::text);
+    }
+
+    /// All servers share one self-signed certificate.
+    @Override
+    public Path caFile() {
+        return dir.resolve("redis.pem");
+    }
+
+    private Path keyFile() {
+        return dir.resolve("redis.key");
     }
 
     private int port(int node) {
@@ -57,7 +79,21 @@ final class SentinelServers implements ReplicatedServers {
         try {
             var folder = Files.createDirectories(dir.resolve("redis-" + port));
             var file = Files.writeString(folder.resolve("redis.conf"),
-                    "bind 127.0.0.1\nport %d\ndir \"%s\"\n%s\n".formatted(port, folder, settings));
+                    """
+                            bind 127.0.0.1
+                            port %d
+                            tls-port %d
+                            tls-cert-file "%s"
+                            tls-key-file "%s"
+                            tls-ca-cert-file "%s"
+                            tls-auth-clients no
+                            tls-replication yes
+                            user %s on >%s ~* &* +@all
+                            dir "%s"
+                            %s
+                            """.formatted(checkPort(port), port, caFile(), keyFile(), caFile(),
+                            USER, PASSWORD, folder,
+                            settings));
             byPort.put(port, BellProcess.startAs(List.of("redis-server"), Stream
                     .concat(Stream.of(file.toString()), Stream.of(options))
                     .toArray(String[]::new)));
@@ -88,14 +124,22 @@ final class SentinelServers implements ReplicatedServers {
                   tcp-check send "INFO replication\\r\\n"
                   tcp-check expect rstring role:master[[:space:]]+connected_slaves:[1-9]
                   default-server check inter 200ms rise 1 fall 1 on-marked-down shutdown-sessions
-                  server n1 127.0.0.1:%d
-                  server n2 127.0.0.1:%d
-                  server n3 127.0.0.1:%d
-                """.formatted(port, port(1), port(2), port(3));
+                """.formatted(port) + NODES.stream().map(this::haProxyServer).collect(joining());
+    }
+
+    private String haProxyServer(int node) {
+        return "  server n%d 127.0.0.1:%d port %d\n".formatted(node, port(node),
+                checkPort(port(node)));
+    }
+
+    /// Health checks use a port without TLS, because a busy machine cannot finish a handshake between
+    /// two of them.
+    private static int checkPort(int tlsPort) {
+        return tlsPort + 2 * NODES.size();
     }
 
     private static boolean holdsAt(int port, Predicate<Jedis> condition) {
-        try (var client = new Jedis("127.0.0.1", port)) {
+        try (var client = new Jedis("127.0.0.1", checkPort(port))) {
             return condition.test(client);
         } catch (JedisException notYet) {
             return false;
@@ -167,7 +211,7 @@ final class SentinelServers implements ReplicatedServers {
     /// The Sentinels would leave a former primary to its clients for another ten seconds.
     private void demote(int node) {
         int leader = awaitLeader(ReplicatedServers.others(node));
-        try (var client = new Jedis("127.0.0.1", port(node), Await.TIMEOUT_MILLIS)) {
+        try (var client = new Jedis("127.0.0.1", checkPort(port(node)), Await.TIMEOUT_MILLIS)) {
             client.replicaof("127.0.0.1", port(leader));
             client.clientKill(ClientKillParams.clientKillParams().type(ClientType.NORMAL));
         }

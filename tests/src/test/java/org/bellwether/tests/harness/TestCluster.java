@@ -141,6 +141,11 @@ public final class TestCluster implements AutoCloseable {
         return new TestCluster(dir, 3, 3, Mode.STEADY, Service.SECURE_REDIS, List.of());
     }
 
+    /// Like [#secureWithRedis], with the timing of production.
+    public static TestCluster secureForFaults(Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.USUAL, Service.SECURE_REDIS, List.of(options));
+    }
+
     /// Starts three nodes with ports for the clients of Redis and of etcd.
     public static TestCluster withEtcd(Path dir, String... options) throws StartException {
         return new TestCluster(dir, 3, 3, Mode.USUAL, Service.ETCD, List.of(options));

@@ -51,7 +51,8 @@ class BacklogsTest {
                         List.of("bull:jobs:wait", "bull:jobs:active", "bull:jobs:delayed"));
                 case SIDEKIQ -> new Keys(7, List.of("queue:default", "schedule"));
                 case CELERY -> new Keys(5, List.of("celery", "unacked"));
-                case RQ -> throw new IllegalArgumentException("no backlog of RQ is tested");
+                case RQ, HUEY, HUEY_PRIORITY ->
+                    throw new IllegalArgumentException("no backlog of " + library + " is tested");
                 case LARAVEL -> new Keys(0,
                         List.of("queues:jobs", "queues:jobs:delayed", "queues:jobs:reserved"));
             };

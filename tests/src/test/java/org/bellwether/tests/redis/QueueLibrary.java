@@ -6,10 +6,11 @@ import static org.bellwether.tests.redis.ApplicationCluster.succeeds;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
+import org.bellwether.tests.harness.BellProcess;
 
 /// A published job queue, with its program in `applications`.
 public enum QueueLibrary {
-    BULLMQ, SIDEKIQ, CELERY, RQ, LARAVEL;
+    BULLMQ, SIDEKIQ, CELERY, RQ, HUEY, HUEY_PRIORITY, LARAVEL;
 
     /// Returns the command that runs the program. Skips the test if the library is missing.
     public List<String> program() throws InterruptedException {
@@ -29,6 +30,8 @@ public enum QueueLibrary {
                 assumeTrue(succeeds(PYTHON, "-c", "import rq"), "python3-rq is not installed");
                 yield command(PYTHON, "rq_jobs.py");
             }
+            case HUEY, HUEY_PRIORITY -> List.of("env", "PYTHONPATH=" + directoryOfHuey(), PYTHON,
+                    PROGRAMS.resolve("huey_jobs.py").toString());
             case LARAVEL -> {
                 assumeTrue(succeeds("php", "-r", """
                         require 'Illuminate/Queue/autoload.php';
@@ -38,6 +41,16 @@ public enum QueueLibrary {
                 yield command("php", "laravel_jobs.php");
             }
         };
+    }
+
+    /// Debian 12 has no Huey, so its Python and its redis-py use that of another installation.
+    private static String directoryOfHuey() {
+        var python = System.getenv("TEST_HUEY_PYTHON");
+        assumeTrue(python != null, "set TEST_HUEY_PYTHON to a Python that has Huey");
+        try (var process = BellProcess.startAs(List.of(python), "-c",
+                "import huey, os; print(os.path.dirname(huey.__path__[0]))")) {
+            return process.awaitLine("/");
+        }
     }
 
     private static List<String> command(String interpreter, String file) {
