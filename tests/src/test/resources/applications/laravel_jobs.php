@@ -35,6 +35,16 @@ function app($name)
     return Container::getInstance()->make($name);
 }
 
+function env($name, $default = null)
+{
+    return getenv($name) ?: $default;
+}
+
+function base_path($file)
+{
+    return getcwd() . "/$file";
+}
+
 [, $role, $target] = $argv;
 $redis = is_numeric($target)
     ? ['client' => 'phpredis', 'default' => ['host' => '127.0.0.1', 'port' => (int) $target]]
@@ -75,6 +85,11 @@ if ($role == 'move') {
     foreach (range(1, 250) as $number) $queue->later(-1, 'Work', ['id' => $number]);
     require $argv[3];
     exit(app('redis')->llen('queues:default') == 250 && $queue->pop() !== null ? 0 : 1);
+}
+if ($role == 'cache') {
+    $cache = app('redis')->connection('cache');
+    $cache->setex('page', 600, 'text');
+    exit($cache->get('page') == 'text' && app('redis')->get('page') === null ? 0 : 1);
 }
 echo "ready\n";
 if ($role == 'work') {

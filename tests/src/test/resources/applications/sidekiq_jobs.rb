@@ -3,7 +3,8 @@ require 'sidekiq'
 
 BULK = 1000
 $stdout.sync = true
-Redis.silence_deprecations = true
+IS_VERSION_6 = Sidekiq::VERSION.to_i == 6
+Redis.silence_deprecations = true if IS_VERSION_6
 
 def say(line) = $stdout.write("#{line}\n")
 
@@ -58,10 +59,11 @@ end
 if role == 'fill'
   fill(*backlog)
 elsif role == 'work'
-  Sidekiq.logger.level = Logger::WARN
-  Sidekiq.options[:poll_interval_average] ||= 1
-  Sidekiq.server_middleware { |chain| chain.add NoteRepetition }
-  Sidekiq.on(:startup) { say 'ready' }
+  config = IS_VERSION_6 ? Sidekiq : Sidekiq.default_configuration
+  config.logger.level = Logger::WARN
+  (IS_VERSION_6 ? config.options : config)[:poll_interval_average] ||= 1
+  config.server_middleware { |chain| chain.add NoteRepetition }
+  config.on(:startup) { say 'ready' }
   # The command insists on a file with the jobs, which are loaded already.
   $LOADED_FEATURES << File.expand_path(__FILE__)
   Sidekiq::CLI.instance.parse(['--require', File.expand_path(__FILE__), '--concurrency', '4'])
@@ -72,7 +74,7 @@ else
     ids = line.split
     ids.one? ? add(ids.first) : schedule_together(ids)
     ids.each { |id| say "added #{id}" }
-  rescue Redis::BaseError => e
+  rescue IS_VERSION_6 ? Redis::BaseError : RedisClient::Error => e
     ids.each { |id| say "failed #{id} #{e.message}" }
   end
 end

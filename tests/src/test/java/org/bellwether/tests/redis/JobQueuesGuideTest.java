@@ -3,12 +3,12 @@ package org.bellwether.tests.redis;
 import static org.bellwether.tests.redis.GuideCluster.NODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
@@ -57,19 +57,34 @@ class JobQueuesGuideTest {
 
     @ParameterizedTest
     @EnumSource
-    void sidekiqSurvivesTheLossOfEachNode(Way way) throws Exception {
-        var program = QueueLibrary.SIDEKIQ.program();
-        enableRedelivery("sidekiq");
-        var settings = cluster.block(PAGE, "ruby", "localhost").replaceFirst("(?m)^(?=Sidekiq)",
-                Matcher.quoteReplacement(reach(way, "ruby")));
-        expectJobsDone("sidekiq", program,
-                cluster.save("settings.rb", settings + cluster.block(PAGE, "ruby", "prepend")));
+    void sidekiq6SurvivesTheLossOfEachNode(Way way) throws Exception {
+        expectJobsDone("sidekiq", QueueLibrary.SIDEKIQ.program(), settingsOfSidekiq(way));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void sidekiq7SurvivesTheLossOfEachNode(Way way) throws Exception {
+        var root = System.getenv("TEST_TRIXIE");
+        assumeTrue(root != null, "set TEST_TRIXIE to the unpacked ruby-sidekiq of Debian 13");
+        var program = new ArrayList<>(
+                List.of("env", "GEM_HOME=" + root + "/usr/share/rubygems-integration/all",
+                        "RUBYOPT=-r" + cluster.save("version.rb", "gem 'sidekiq', '~> 7.0'")));
+        program.addAll(QueueLibrary.SIDEKIQ.program());
+        expectJobsDone("sidekiq", program, settingsOfSidekiq(way));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void hueySurvivesTheLossOfEachNode(Way way) throws Exception {
+        var program = QueueLibrary.HUEY.program();
+        expectJobsDone("huey", program, cluster.save("settings.py",
+                cluster.block(PAGE, "python", "RedisHuey").replace("huey = ",
+                        reach(way, "python") + "huey = ")));
     }
 
     @Test
     void celerySurvivesTheLossOfEachNode() throws Exception {
         var program = QueueLibrary.CELERY.program();
-        enableRedelivery("celery");
         cluster.startHaProxy();
         expectJobsDone("celery", program,
                 cluster.save("celeryconfig.py", cluster.block(PAGE, "python", "celeryconfig")));
@@ -84,7 +99,6 @@ class JobQueuesGuideTest {
     @ParameterizedTest
     @EnumSource
     void rqSurvivesTheLossOfEachNode(Way way) throws Exception {
-        enableRedelivery("rq");
         var restarting = Stream
                 .concat(Stream.of("sh", "-c", "while kill -0 $PPID; do \"$@\"; done", "sh"),
                         QueueLibrary.RQ.program().stream())
@@ -96,6 +110,12 @@ class JobQueuesGuideTest {
     @Test
     void laravelSurvivesTheLossOfEachNode() throws Exception {
         expectJobsDone("laravel", QueueLibrary.LARAVEL.program(), settingsOfLaravel());
+    }
+
+    @Test
+    void laravelHasItsCacheInAnotherDatabase() throws Exception {
+        expectSuccess(cluster.start("laravel", QueueLibrary.LARAVEL.program(), "cache",
+                settingsOfLaravel()));
     }
 
     @Test
@@ -115,12 +135,6 @@ class JobQueuesGuideTest {
                 cluster.save("way-out.php", wayOut)));
     }
 
-    /// Repeats the first step of a library's guide, because the later guides replace its setting.
-    private void enableRedelivery(String user) throws IOException {
-        cluster.type(1,
-                cluster.block(PAGE, "sh", "user add " + user).lines().findFirst().orElseThrow());
-    }
-
     private static void expectSuccess(BellProcess program) {
         assertEquals(0, program.awaitExit(), program::text);
     }
@@ -132,6 +146,12 @@ class JobQueuesGuideTest {
         return "";
     }
 
+    private String settingsOfSidekiq(Way way) throws IOException {
+        var line = "Sidekiq.configure_server";
+        return cluster.save("settings.rb",
+                cluster.block(PAGE, "ruby", "localhost").replace(line, reach(way, "ruby") + line));
+    }
+
     private String settingsOfBullMq(Way way) throws IOException {
         return cluster.save("settings.js",
                 cluster.block(PAGE, "js", "localhost") + reach(way, "js")
@@ -140,8 +160,10 @@ class JobQueuesGuideTest {
 
     private String settingsOfLaravel() throws IOException {
         cluster.startHaProxy();
-        return cluster.save("settings.php",
-                "<?php return [\n" + cluster.block(PAGE, "php", "'phpredis'") + "];");
+        return cluster.save("settings.php", """
+                <?php return ['redis' => [
+                'options' => ['cluster' => 'redis', 'prefix' => 'laravel_database_'],
+                %s]];""".formatted(cluster.block(PAGE, "php", "'phpredis'")));
     }
 
     /// The same two processes go on. [JobQueuesTest] checks the jobs that are on their way.
