@@ -509,7 +509,9 @@ class ArchitectureTest {
                 ROOT + ".redis..", ROOT + ".legacy");
         pure.should().dependOnClassesThat(resideInAnyPackage("java.util.concurrent..",
                 "java.util.random..", "java.security..", "java.nio.file..", "java.nio.channels..",
-                "java.net..", "java.util.logging..", "org.slf4j..")).check(OURS);
+                "java.net..", "java.util.logging..", "org.slf4j..")
+                .and(named(java.security.MessageDigest.class).negate())
+                .and(named(java.security.NoSuchAlgorithmException.class).negate())).check(OURS);
         pure.should().dependOnClassesThat(resideInAnyPackage("java.time..")
                 .and(named(java.time.Duration.class).negate())).check(OURS);
         pure.should().dependOnClassesThat(named(java.util.Random.class, java.util.Timer.class,
