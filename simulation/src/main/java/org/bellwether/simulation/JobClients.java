@@ -3,6 +3,7 @@ package org.bellwether.simulation;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -40,7 +41,8 @@ final class JobClients {
             "BLMPOP 0.3 1 # RIGHT COUNT 3", "RPOP #", "LPOP # 2", "LMPOP 2 other # LEFT",
             "BZPOPMIN schedule 0.3", "ZPOPMAX schedule 2")
             .map(line -> RedisCommands.call(line.replace("#", QUEUE).split(" ", -1))).toList();
-    private static final List<String> PROGRAMS = List.of("RPOP batch", "LRANGE batch 0 -1;DEL batch",
+    private static final List<String> PROGRAMS = List.of("RPOP batch",
+            "LRANGE batch 0 -1;DEL batch",
             "LRANGE batch 0 2;LTRIM batch 3 -1",
             "ZRANGEBYSCORE schedule 0 4;ZREMRANGEBYSCORE schedule 0 4");
     /// The producer applies them in this order. Older rules refuse the second.
@@ -56,6 +58,7 @@ final class JobClients {
     private final Set<String> started = new HashSet<>();
     private @Nullable SimulatedNode stopping;
     private @Nullable Predicate<SimulatedNode> scriptedFault;
+    private String scriptedRequest = "";
     private int appliedSettings;
     private boolean injectsFaults;
     private boolean isStopped;
@@ -89,6 +92,11 @@ final class JobClients {
         scriptedFault = fault;
     }
 
+    /// Lets [#dropNextJob] wait for a pop or a program that begins with this command.
+    void aimAt(String command) {
+        scriptedRequest = command;
+    }
+
     /// The workers continue.
     void stop() {
         isStopped = true;
@@ -98,7 +106,9 @@ final class JobClients {
 
     /// Whether all jobs have started, and none can return. The workers end then.
     boolean finish(Map<Bytes, Versioned> rows) {
-        isOver = unstarted.isEmpty() && Stream.of(QUEUE, "schedule", "batch").map(Bytes::utf8).noneMatch(rows::containsKey)
+        isOver = unstarted.isEmpty()
+                && Stream.of(QUEUE, "schedule", "batch").map(Bytes::utf8)
+                        .noneMatch(rows::containsKey)
                 && Catalog.read(RulesVersion.V6, rows::get).kept().pops() == 0;
         return isOver;
     }
@@ -112,7 +122,8 @@ final class JobClients {
         world.after(chance.untilNext(25 * World.MILLI), this::produce);
         int applied = appliedSettings;
         if (applied < SETTINGS.size())
-            write(SETTINGS.get(applied), () -> appliedSettings = Math.max(appliedSettings, applied + 1));
+            write(SETTINGS.get(applied),
+                    () -> appliedSettings = Math.max(appliedSettings, applied + 1));
         if (applied == 0) return;
         var job = "job" + ++pushed + ".".repeat(chance.below(500));
         var push = switch (applied < SETTINGS.size() ? 0 : chance.below(3)) {
@@ -170,6 +181,7 @@ final class JobClients {
         private final SimulatedNode host;
         private @Nullable Recipient recipient;
         private Wait wait = Wait.ENDED;
+        private String request = "";
         private boolean isClosed;
 
         Worker(SimulatedNode host) {
@@ -197,6 +209,7 @@ final class JobClients {
 
         private void serve(Node node) {
             var call = POPS.get(chance.below(POPS.size()));
+            request = call.signature().redisName().toUpperCase(Locale.ROOT);
             if (recipient == null) recipient = node.redelivery().newRecipient();
             recipient.onNextPop(false);
             var delivery = isOver || host == stopping || !node.redelivery().covers(call)
@@ -210,8 +223,8 @@ final class JobClients {
             if (!isStopped && chance.percent(5)) close();
             Consumer<Outcome> reply = outcome -> answer(node, delivery, outcome);
             if (node.redelivery().coversPrograms() && chance.percent(30)) {
-                var program = PROGRAMS.get(chance.below(PROGRAMS.size()));
-                node.store().write(JobPrograms.of(delivery.id(), program), TIMEOUT, reply);
+                request = PROGRAMS.get(chance.below(PROGRAMS.size()));
+                node.store().write(JobPrograms.of(delivery.id(), request), TIMEOUT, reply);
             } else if (WaitingCall.mayWait(call)) {
                 wait = node.store().await(new WaitingCall(0, delivery.keeping(call)),
                         Consistency.LINEARIZABLE, reply);
@@ -243,7 +256,8 @@ final class JobClients {
         }
 
         private void receive(String reply, SimulatedNode second) {
-            if (!isClosed && scriptedFault != null && scriptedFault.test(host)) {
+            if (!isClosed && scriptedFault != null && request.startsWith(scriptedRequest)
+                    && scriptedFault.test(host)) {
                 scriptedFault = null;
                 close();
             }

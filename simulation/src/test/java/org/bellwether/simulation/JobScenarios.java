@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.bellwether.simulation.Scenario.Option;
@@ -22,8 +23,18 @@ final class JobScenarios {
     static final Scenario NODE_IS_LOST = Scenario
             .of("loss of a worker's node", JobScenarios::loseNode).withNodes(4)
             .withClients(ClientKind.JOBS).with(Option.DEAD_VOTER_REPLACEMENT);
+    /// Like [#OWN_NODE_CRASHES], for jobs from a sorted set or a program.
+    static final List<Scenario> OTHER_TAKES = List.of(crashAfter("BZPOPMIN"),
+            crashAfter("ZRANGEBYSCORE"), crashAfter("LRANGE"));
 
     private JobScenarios() {}
+
+    private static Scenario crashAfter(String command) {
+        return Scenario.of("crash of a worker's node after " + command, cluster -> {
+            jobs(cluster).aimAt(command);
+            crashAtJob(cluster, host -> host);
+        }).withClients(ClientKind.JOBS);
+    }
 
     private static JobClients jobs(ScriptedCluster cluster) {
         return Objects.requireNonNull(cluster.clients.jobs());

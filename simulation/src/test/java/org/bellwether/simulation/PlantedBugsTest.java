@@ -3,6 +3,7 @@ package org.bellwether.simulation;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,11 @@ class PlantedBugsTest {
     static Stream<Scenario> scenarios() {
         return Stream.concat(SimulationPlan.SCENARIOS.stream(),
                 PlantedBug.all().stream().map(PlantedBug::scenario)).distinct();
+    }
+
+    @Test
+    void jobsOfSortedSetsAndProgramsSurviveTheirNode() {
+        JobScenarios.OTHER_TAKES.forEach(ScenarioRuns::assertRealCodePasses);
     }
 
     /// The clients' answers and the final tables are enough to find these bugs.
