@@ -137,7 +137,7 @@ final class Transaction implements ReplyFormat {
             boolean removes = role.isPop() || role == QueueRole.REMOVAL;
             if (each.mayWrite() && !removes) return false;
             if (!showsQueue && (role.isPop() || role == QueueRole.READ))
-                showsQueue = each.arguments().allBytes().stream().anyMatch(redelivery::covers);
+                showsQueue = each.keys().stream().anyMatch(redelivery::covers);
             mayPop |= removes && showsQueue;
         }
         return mayPop;

@@ -586,6 +586,10 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return command != null && command.is(CommandFlag.WRITE);
     }
 
+    public List<Bytes> keys() {
+        return command == null ? List.of() : command.spec().keysIn(arguments);
+    }
+
     /// Null if the command has no keys.
     public byte @Nullable [] firstKey() {
         if (command == null || command.spec().keys().isEmpty()) return null;
