@@ -2,7 +2,7 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.api.Outcome;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Result;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.KeptMembers;
@@ -19,13 +19,17 @@ final class PopReturn {
     /// Each member can change other blocks of a large set, and a write must stay within its limits.
     /// A pop with more stays kept, and the next call continues with it.
     private static final int MEMBERS_MAX = 1024;
+    /// A small member can share its blocks with large ones, so only the changed rows tell its cost.
+    private static final long CHANGED_BYTES_MAX = 4 * 1024 * 1024;
 
     private final CommandExecutor execution;
     private final List<Take> takes = new ArrayList<>();
+    private final long changedBytesEnd;
     private int membersLeft = MEMBERS_MAX;
 
     PopReturn(CommandExecutor execution) {
         this.execution = execution;
+        this.changedBytesEnd = execution.keyspace().changedBytes() + CHANGED_BYTES_MAX;
     }
 
     List<Take> takes() {
@@ -49,32 +53,39 @@ final class PopReturn {
 
     /// @return false if some are left
     private boolean returnMembers(List<TakenElements> parts) {
-        for (var part : parts) {
-            if (part.origin() != Origin.SORTED_SET) continue;
-            var members = part.elements().stream().limit(membersLeft).toList();
-            membersLeft -= members.size();
-            if (!members.isEmpty()) addMissing(part.with(members));
-            if (members.size() < part.elements().size()) return false;
-        }
+        for (var part : parts)
+            if (part.origin() == Origin.SORTED_SET && !returnMembers(part)) return false;
         return true;
     }
 
-    private void addMissing(TakenElements members) {
-        var key = members.key().key();
+    private boolean returnMembers(TakenElements part) {
+        var digests = new ArrayList<Bytes>();
+        long added = 0;
+        for (var member : part.elements()) {
+            if (membersLeft == 0 || execution.keyspace().changedBytes() >= changedBytesEnd) break;
+            membersLeft--;
+            if (addIfMissing(part, member)) added++;
+            digests.add(KeptMembers.digestOf(member));
+        }
+        count(part, added);
+        if (!digests.isEmpty())
+            execution.keys().apply(new Mutation.CancelMembers(part.key(), digests));
+        return digests.size() == part.elements().size();
+    }
+
+    private boolean addIfMissing(TakenElements part, byte[] member) {
+        var key = part.key().key();
         var calls = execution.calls();
-        var outcome = calls.write(execution.keyspace(), members.key().database(), "zadd",
-                members.elements().size(), scope -> {
-                    // A write of another type has discarded the members, unless the tables are wrong.
-                    var type = scope.keys().type(key);
-                    if (type != null && type != ValueType.ZSET) return Result.Done.DONE;
-                    count(members, calls.sortedSets().addMissing(scope, key, members.elements()));
-                    scope.keys().restoreDeadline(key, members.deadline());
-                    return Result.Done.DONE;
-                });
-        if (outcome instanceof Outcome.Refused(var why))
-            throw new IllegalStateException("members cannot return: " + why);
-        execution.keys().apply(new Mutation.CancelMembers(members.key(),
-                members.elements().stream().map(KeptMembers::digestOf).toList()));
+        var outcome = calls.write(execution.keyspace(), part.key().database(), "zadd", 1, scope -> {
+            // A write of another type has discarded the members, unless the tables are wrong.
+            var type = scope.keys().type(key);
+            if (type != null && type != ValueType.ZSET
+                    || !calls.sortedSets().addIfMissing(scope, key, member))
+                return Result.Absent.ABSENT;
+            scope.keys().restoreDeadline(key, part.deadline());
+            return Result.Done.DONE;
+        });
+        return outcome.orThrow().result() instanceof Result.Done;
     }
 
     private void count(TakenElements part, long elements) {

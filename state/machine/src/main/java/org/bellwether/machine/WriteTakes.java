@@ -1,12 +1,10 @@
 package org.bellwether.machine;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
@@ -20,14 +18,12 @@ import org.bellwether.machine.call.QueueRole;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.KeptMembers;
-import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.scope.TakeListener;
-import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.request.RequestPart;
 import org.bellwether.request.RulesVersion;
@@ -37,16 +33,16 @@ import org.jspecify.annotations.Nullable;
 /// only copy is the reply (ADR 32).
 ///
 /// A reply can have an element only if the write has popped it, or has read its queue before the
-/// removal. Such elements are copied until the write changes anything else. So the scripts of rate
+/// removal. Such elements are copied until the write adds to a collection. So the scripts of rate
 /// limiters, and of libraries that record their jobs, pay next to nothing.
 final class WriteTakes implements TakeListener {
     /// A write that uses more collections is no worker's.
     private static final int KEYS_MAX = 4096;
-    private static final int ELEMENT_STEPS = 50;
 
     private final CommandExecutor execution;
     private final ChangedKeyspace keyspace;
     private final Work work;
+    private final RemovedElements removed;
     private final Map<Location, UsedQueue> queues = new LinkedHashMap<>(4);
     private List<Take> takes = List.of();
     /// The running command; null unless it is a call.
@@ -59,10 +55,8 @@ final class WriteTakes implements TakeListener {
     private boolean hasOtherChange;
     /// Whether the write has added to a collection, where a library can record its job.
     private boolean hasRecord;
-    private long copiedBytes;
 
     private static final class UsedQueue {
-        final Map<Origin, TakenElements> copies = new EnumMap<>(Origin.class);
         /// Null until the write removes an element.
         @Nullable
         ValueType type;
@@ -76,6 +70,7 @@ final class WriteTakes implements TakeListener {
         this.execution = execution;
         this.keyspace = execution.keyspace();
         this.work = work;
+        this.removed = new RemovedElements(execution, work);
     }
 
     /// Returns the takes of a write that has ended.
@@ -101,13 +96,13 @@ final class WriteTakes implements TakeListener {
         isSingle = isWholeWrite || id != null;
         keptPopsBefore = keyspace.catalog().kept().pops();
         long writes = keyspace.rowWrites();
-        long copied = copiedBytes;
+        long copied = removed.bytes();
         var outcome = execution.perform(command);
         if (outcome instanceof Outcome.Applied) {
             if (keyspace.rowWrites() != writes) onChanged();
             if (call != null && call.signature().redisName().equals("zrem")) cancelMembers(call);
             if (isSingle) finish(id, List.of(), Long.MAX_VALUE);
-        } else if (copiedBytes != copied) {
+        } else if (removed.bytes() != copied) {
             hasOtherChange = true;
         }
         role = QueueRole.NONE;
@@ -163,17 +158,21 @@ final class WriteTakes implements TakeListener {
     /// Returns the mutation that deletes a key. A worker can take all jobs with `LRANGE` and `DEL`,
     /// which must not discard those that another worker has taken in the same way.
     Mutation.Direct beforeDeletion(Location key) {
-        if (isSingle || hasOtherChange || role != QueueRole.REMOVAL) return new Mutation.Delete(key);
+        if (isSingle || role != QueueRole.REMOVAL) return new Mutation.Delete(key);
         var queue = queues.get(key);
-        var keys = execution.calls().scope(keyspace, key.database(), new Work(Long.MAX_VALUE)).keys();
+        if (queue == null || !queue.isRead) return deleteAsOtherChange(key);
+        var keys = execution.calls().scope(keyspace, key.database(), new Work(Long.MAX_VALUE))
+                .keys();
         var type = keys.type(key.key());
-        if (queue == null || !queue.isRead || type != null && !isQueue(type)) {
-            hasOtherChange = type != null;
-            return new Mutation.Delete(key);
-        }
+        if (type != null && !isQueue(type)) return deleteAsOtherChange(key);
         var collection = type == null ? null : keys.find(key.key(), type);
         if (collection != null) beforeRemoval(key, collection, 0, collection.tree().size());
         return mayKeep(key) ? new Mutation.Drain(key) : new Mutation.Delete(key);
+    }
+
+    private Mutation.Direct deleteAsOtherChange(Location key) {
+        hasOtherChange = hasOtherChange || keyspace.stored(key.database(), key.key()) != null;
+        return new Mutation.Delete(key);
     }
 
     @Override
@@ -192,11 +191,10 @@ final class WriteTakes implements TakeListener {
         if (first >= to) return;
         queue.taken += to - first;
         // A single pop of a list keeps its elements itself, without a copy in the log.
-        if (hasOtherChange || role == QueueRole.MOVE || isSingle && (isList || !mayKeep(key)))
+        if (hasRecord || role == QueueRole.MOVE || isSingle && (isList || !mayKeep(key)))
             return;
         var origin = isList ? nearestEnd(from, tree.size() - to) : Origin.SORTED_SET;
-        copy(tree, first, to, queue.copies.computeIfAbsent(origin,
-                _ -> new TakenElements(key, deadlineOf(key), origin, new ArrayList<>(1))));
+        removed.copy(key, origin, tree, first, to);
     }
 
     @Override
@@ -210,36 +208,11 @@ final class WriteTakes implements TakeListener {
         return type == ValueType.LIST || type == ValueType.ZSET;
     }
 
-    private long deadlineOf(Location key) {
-        return Objects.requireNonNull(keyspace.stored(key.database(), key.key())).expires();
-    }
-
     private Origin nearestEnd(long elementsBefore, long elementsAfter) {
         boolean isRight = elementsBefore == elementsAfter
                 ? call != null && call.signature().redisName().endsWith("rpop")
                 : elementsBefore > elementsAfter;
         return isRight ? Origin.RIGHT_END : Origin.LEFT_END;
-    }
-
-    private void copy(Tree tree, long from, long to, TakenElements into) {
-        boolean isReverse = into.origin() == Origin.RIGHT_END;
-        var cursor = tree.at(isReverse ? to - 1 : from);
-        for (long i = from; i < to && !hasOverflowed(); i++) {
-            var element = into.origin() == Origin.SORTED_SET
-                    ? execution.calls().sortedSets().memberAt(cursor)
-                    : cursor.value();
-            work.add(ELEMENT_STEPS);
-            copiedBytes += TakenElements.OVERHEAD_BYTES + element.length;
-            if (!hasOverflowed()) into.elements().add(element);
-            if (isReverse)
-                cursor.previous();
-            else
-                cursor.next();
-        }
-    }
-
-    private boolean hasOverflowed() {
-        return copiedBytes > Limits.KEPT_POP_BYTES_MAX;
     }
 
     // The end of the write.
@@ -252,7 +225,9 @@ final class WriteTakes implements TakeListener {
     int finish(@Nullable PopId id, List<Bytes> replies, long roomBytes) {
         if (queues.isEmpty()) return 0;
         queues.values().removeIf(queue -> queue.type == null);
-        boolean isComplete = isSingle || hasRecord ? !hasOverflowed() : retainShown(replies);
+        boolean isComplete = isSingle || hasRecord
+                ? !removed.hasOverflowed()
+                : retainShown(replies);
         boolean keeps = id != null && !hasOtherChange;
         boolean hasKept = id != null && keeps && isComplete && keep(id, roomBytes);
         takes = new ArrayList<>(1);
@@ -261,32 +236,27 @@ final class WriteTakes implements TakeListener {
                 takes.add(new Take(key, queue.type, queue.taken, fateOf(key, keeps)));
         });
         queues.clear();
-        return hasKept ? (int) Math.min(copiedBytes, Limits.KEPT_POP_BYTES_MAX) : 0;
+        return hasKept ? (int) Math.min(removed.bytes(), Limits.KEPT_POP_BYTES_MAX) : 0;
     }
 
-    /// Drops the copies that no reply has. A queue that is left without any is another change.
-    ///
-    /// @return false if the replies seem to have elements that were too large for a copy
+    /// Like [RemovedElements#retainShown]. A queue that is left without a copy is another change.
     private boolean retainShown(List<Bytes> replies) {
-        var copies = copies().toList();
-        var strings = new ReplyStrings(copies, replies, work);
-        for (var queue : queues.values())
-            queue.copies.replaceAll((_, removed) -> strings.claim(removed));
-        if (hasOverflowed() && count(copies()) == count(copies.stream())) return false;
-        for (var queue : queues.values()) {
-            queue.taken = count(queue.copies.values().stream());
+        if (removed.bytes() > 0 && !removed.retainShown(replies)) return false;
+        queues.forEach((key, queue) -> {
+            queue.taken = removed.countOf(key);
             hasOtherChange |= queue.taken == 0;
-        }
+        });
         return true;
     }
 
     private boolean keep(PopId id, long roomBytes) {
-        if (copiedBytes == 0) return false;
-        var kept = copies().filter(each -> mayKeep(each.key())).toList();
+        if (removed.bytes() == 0 || removed.bytes() > roomBytes) return false;
+        var kept = removed.parts().stream().filter(part -> mayKeep(part.key())).toList();
+        long members = kept.stream().filter(part -> part.origin() == Origin.SORTED_SET)
+                .mapToLong(part -> part.elements().size()).sum();
         var catalog = keyspace.catalog();
-        if (kept.isEmpty() || copiedBytes > roomBytes || !catalog.kept().hasRoom(catalog.settings())
-                || !KeptMembers.haveRoomFor(keyspace,
-                        count(kept.stream().filter(each -> each.origin() == Origin.SORTED_SET))))
+        if (kept.isEmpty() || !catalog.kept().hasRoom(catalog.settings())
+                || !KeptMembers.haveRoomFor(keyspace, members))
             return false;
         // The kept rows have limits of their own, and must not make the client's write fail.
         keyspace.limitChanges(Integer.MAX_VALUE, Long.MAX_VALUE);
@@ -304,13 +274,5 @@ final class WriteTakes implements TakeListener {
     private boolean mayKeep(Location key) {
         return keyspace.rulesVersion() >= RulesVersion.V7
                 && keyspace.catalog().queues().cover(key.key());
-    }
-
-    private Stream<TakenElements> copies() {
-        return queues.values().stream().flatMap(queue -> queue.copies.values().stream());
-    }
-
-    private static long count(Stream<TakenElements> parts) {
-        return parts.mapToLong(part -> part.elements().size()).sum();
     }
 }

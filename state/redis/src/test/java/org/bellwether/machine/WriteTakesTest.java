@@ -61,6 +61,7 @@ class WriteTakesTest {
             EVAL >LRANGE q 0 -1, DEL q; EVAL >LRANGE q 0 -1, DEL q            | a b c
             EVAL >LRANGE q 0 -1, DEL q; EVAL >LLEN q, DEL q                   | ''
             RPUSH q a; EVAL >LINDEX q 0, LREM q 0 a                           | b c a
+            LPOP q; EVAL SET x, >LRANGE q 0 -1, DEL q                         | a
             EVAL LPOP q, >LPOP q                                              | b c
             EVAL >LPOP q, DEL absent, SREM absent m                           | a b c
             EVAL >LPOP q, SET x                                               | b c
@@ -84,6 +85,8 @@ class WriteTakesTest {
             ZPOPMIN x 2                                                       | x 2 UNKEPT
             EVAL >ZRANGE x 0 0, ZREM x a, >RPOP q                             | x 1 UNKEPT, q 1 KEPT
             EVAL >LPOP q, SET worker                                          | q 1 UNKEPT
+            EVAL SET worker, >LPOP q                                          | q 1 UNKEPT
+            EVAL SET worker, >LRANGE q 0 -1, DEL q                            | q 3 UNKEPT
             LMOVE q active LEFT LEFT                                          | q 1 RECORDED
             EVAL ZRANGE x 0 0, ZREM x a, RPUSH q a                            | x 1 RECORDED
             XADD s * f v; XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s > | s 1 RECORDED
@@ -113,6 +116,16 @@ class WriteTakesTest {
         assertEquals(before, machine.read(0, MEMBERS));
         machine.play("ZPOPMIN q 50; ".repeat(50) + "CONFIRM");
         assertEquals(1, machine.leader.tables.metadata().keys(), "only the catalog stays");
+    }
+
+    @Test
+    void smallMembersReturnAmongLargeOnes() {
+        for (int i = 0; i < 48; i++) {
+            machine.play("ZADD q %d small%d %d %d".formatted(i, i, i, i) + "j".repeat(1 << 20));
+            machine.play("ZPOPMAX q");
+        }
+        machine.play("RETURN; ".repeat(47) + "RETURN");
+        assertEquals(":96", machine.read(0, "ZCARD q"));
     }
 
     @Test

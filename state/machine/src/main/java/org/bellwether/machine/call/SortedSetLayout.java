@@ -1,6 +1,5 @@
 package org.bellwether.machine.call;
 
-import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.tree.Tree;
@@ -13,8 +12,6 @@ public interface SortedSetLayout {
 
     byte[] memberAt(TreeCursor cursor);
 
-    /// Adds the members that the set lacks, and announces that.
-    ///
-    /// @return their number
-    long addMissing(CommandScope scope, Bytes key, List<byte[]> members);
+    /// Adds a result of [#memberAt] like `ZADD NX`, and returns whether the set has lacked it.
+    boolean addIfMissing(CommandScope scope, Bytes key, byte[] kept);
 }

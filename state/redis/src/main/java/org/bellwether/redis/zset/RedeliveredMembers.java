@@ -2,7 +2,6 @@ package org.bellwether.redis.zset;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.call.SortedSetLayout;
 import org.bellwether.machine.scope.CommandScope;
@@ -16,7 +15,7 @@ public enum RedeliveredMembers implements SortedSetLayout {
 
     @Override
     public long firstMemberIn(Tree set) {
-        return set.rank(new byte[] {StoredSortedSet.BY_SCORE});
+        return set.rank(new byte[]{StoredSortedSet.BY_SCORE});
     }
 
     @Override
@@ -27,15 +26,12 @@ public enum RedeliveredMembers implements SortedSetLayout {
     }
 
     @Override
-    public long addMissing(CommandScope scope, Bytes key, List<byte[]> members) {
+    public boolean addIfMissing(CommandScope scope, Bytes key, byte[] kept) {
         var set = StoredSortedSet.findOrCreate(scope, key);
-        long before = set.size();
-        for (var kept : members) {
-            var member = Arrays.copyOfRange(kept, Double.BYTES, kept.length);
-            if (Double.isNaN(set.score(member)))
-                set.add(new ScoredMember(member, ByteBuffer.wrap(kept).getDouble()));
-        }
-        if (set.size() > before) scope.keys().announce(key, "zadd");
-        return set.size() - before;
+        var member = Arrays.copyOfRange(kept, Double.BYTES, kept.length);
+        if (!Double.isNaN(set.score(member))) return false;
+        set.add(new ScoredMember(member, ByteBuffer.wrap(kept).getDouble()));
+        scope.keys().announce(key, "zadd");
+        return true;
     }
 }

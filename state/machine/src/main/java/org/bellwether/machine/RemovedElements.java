@@ -1,0 +1,91 @@
+package org.bellwether.machine;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.TakenElements;
+import org.bellwether.machine.keyspace.TakenElements.Origin;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.Work;
+
+/// Copies of the elements that one write removes from queues, up to [Limits#KEPT_POP_BYTES_MAX].
+final class RemovedElements {
+    private static final int ELEMENT_STEPS = 50;
+
+    private final CommandExecutor execution;
+    private final Work work;
+    private final Map<Location, Map<Origin, TakenElements>> copies = new LinkedHashMap<>(2);
+    private long bytes;
+
+    RemovedElements(CommandExecutor execution, Work work) {
+        this.execution = execution;
+        this.work = work;
+    }
+
+    /// Returns the size of all elements that were read so far.
+    long bytes() {
+        return bytes;
+    }
+
+    boolean hasOverflowed() {
+        return bytes > Limits.KEPT_POP_BYTES_MAX;
+    }
+
+    /// Copies the elements from `from` to `to`, exclusive.
+    void copy(Location key, Origin origin, Tree tree, long from, long to) {
+        var into = copies.computeIfAbsent(key, _ -> new EnumMap<>(Origin.class)).computeIfAbsent(
+                origin, _ -> new TakenElements(key, deadlineOf(key), origin, new ArrayList<>(1)));
+        boolean isReverse = origin == Origin.RIGHT_END;
+        var cursor = tree.at(isReverse ? to - 1 : from);
+        for (long i = from; i < to && !hasOverflowed(); i++) {
+            var element = origin == Origin.SORTED_SET
+                    ? execution.calls().sortedSets().memberAt(cursor)
+                    : cursor.value();
+            work.add(ELEMENT_STEPS);
+            bytes += TakenElements.OVERHEAD_BYTES + element.length;
+            if (!hasOverflowed()) into.elements().add(element);
+            if (isReverse)
+                cursor.previous();
+            else
+                cursor.next();
+        }
+    }
+
+    private long deadlineOf(Location key) {
+        var row = execution.keyspace().stored(key.database(), key.key());
+        return Objects.requireNonNull(row).expires();
+    }
+
+    /// Drops the copies that no reply has.
+    ///
+    /// @return false if the replies seem to have further elements, which were too large for a copy
+    boolean retainShown(List<Bytes> replies) {
+        var before = parts();
+        var strings = new ReplyStrings(before, replies, work);
+        for (var ofQueue : copies.values())
+            ofQueue.replaceAll((_, part) -> strings.claim(part));
+        return !hasOverflowed() || count(parts()) < count(before);
+    }
+
+    List<TakenElements> parts() {
+        return copies.values().stream().flatMap(ofQueue -> ofQueue.values().stream()).toList();
+    }
+
+    long countOf(Location key) {
+        var ofQueue = copies.get(key);
+        return ofQueue == null ? 0 : count(ofQueue.values());
+    }
+
+    private static long count(Iterable<TakenElements> parts) {
+        long count = 0;
+        for (var part : parts)
+            count += part.elements().size();
+        return count;
+    }
+}
