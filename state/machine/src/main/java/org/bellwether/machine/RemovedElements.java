@@ -39,6 +39,8 @@ final class RemovedElements {
 
     /// Copies the elements from `from` to `to`, exclusive.
     void copy(Location key, Origin origin, Tree tree, long from, long to) {
+        // Each queue needs two rows with its name.
+        if (!copies.containsKey(key)) bytes += 2L * key.key().length();
         var into = copies.computeIfAbsent(key, _ -> new EnumMap<>(Origin.class)).computeIfAbsent(
                 origin, _ -> new TakenElements(key, deadlineOf(key), origin, new ArrayList<>(1)));
         boolean isReverse = origin == Origin.RIGHT_END;

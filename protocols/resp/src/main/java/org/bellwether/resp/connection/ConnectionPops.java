@@ -86,9 +86,10 @@ final class ConnectionPops {
     boolean holds(@Nullable RespRequest request) {
         var redelivery = server.node().redelivery();
         if (request == null || redelivery == null || !redelivery.isFull()
-                || !isPop(request) && !isPoppingProgram(request)
                 || System.nanoTime() - request.arrivedNanos() >= LIMIT_WAIT_NANOS)
             return false;
+        boolean isCovered = isPop(request) && request.keys().stream().anyMatch(redelivery::covers);
+        if (!isCovered && !isPoppingProgram(request)) return false;
         if (!checksLimit) {
             checksLimit = true;
             var _ = server.node().loop().schedule(() -> {

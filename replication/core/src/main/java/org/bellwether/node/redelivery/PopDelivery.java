@@ -7,6 +7,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.KeepingPop;
+import org.bellwether.machine.call.QueueRole;
 import org.jspecify.annotations.Nullable;
 
 /// One pop of a client of this node, from its start until it is confirmed or given up. The front end
@@ -14,13 +15,16 @@ import org.jspecify.annotations.Nullable;
 public final class PopDelivery {
     /// The longest reply without an element is `$-1` and a line break.
     private static final int EMPTY_REPLY_BYTES_MAX = 5;
+    /// The confirmation of small members takes far longer than their size says.
+    private static final int MEMBER_COST_FACTOR = 16;
 
     final PopId id;
     final Recipient recipient;
     private final Redelivery owner;
     /// By [FailureWatch#nowNanos].
     long sentNanos;
-    int bytes;
+    private int bytes;
+    private boolean mayHaveMembers = true;
 
     PopDelivery(Redelivery owner, Recipient recipient, PopId id) {
         this.owner = owner;
@@ -30,6 +34,7 @@ public final class PopDelivery {
 
     /// Returns the call to give to the store in place of the client's.
     public StoreCall keeping(StoreCall pop) {
+        mayHaveMembers = QueueRole.of(pop.signature().redisName()) != QueueRole.LIST_POP;
         return KeepingPop.of(pop, id);
     }
 
@@ -53,6 +58,11 @@ public final class PopDelivery {
                 : 0;
         if (bytes == 0) abandon();
         return bytes > 0;
+    }
+
+    /// Returns the share of a batch that the confirmation takes.
+    long batchBytes() {
+        return mayHaveMembers ? (long) MEMBER_COST_FACTOR * bytes : bytes;
     }
 
     /// The socket has taken the whole reply, and the client had not closed it before.

@@ -232,7 +232,7 @@ public final class Redelivery {
             var pop = toConfirm.removeFirst();
             batch.add(pop);
             ids.add(pop.id);
-            bytes += pop.bytes;
+            bytes += pop.batchBytes();
         }
         batchesInFlight++;
         parts.writes().accept(PopRelease.CONFIRM_POPS.of(ids), outcome -> {

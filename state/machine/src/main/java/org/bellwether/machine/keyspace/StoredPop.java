@@ -2,7 +2,6 @@ package org.bellwether.machine.keyspace;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.tree.Element;
@@ -59,9 +58,10 @@ record StoredPop(long poppedMillis, List<Part> parts) {
         while (in.hasRemaining()) {
             int length = in.getInt();
             if (length == NEXT_PART) break;
-            int from = in.position();
-            in.position(from + length);
-            elements.add(copies ? Arrays.copyOfRange(in.array(), from, from + length) : Element.NONE);
+            var element = copies ? new byte[length] : Element.NONE;
+            in.get(element);
+            in.position(in.position() + length - element.length);
+            elements.add(element);
         }
         return elements;
     }
