@@ -58,6 +58,7 @@ final class IncomingLinks {
         for (var link : new ArrayList<>(links.entrySet())) {
             boolean hasLeft = !members.contains(link.getKey()) && before.contains(link.getKey());
             if (hasLeft || removed.contains(link.getKey())) {
+                link.getValue().cancelRenewal();
                 var _ = link.getValue().channel.close();
             }
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -117,6 +118,21 @@ class PeerPortTest {
         }
     }
 
+    @Test
+    void aNodeThatIsRemovedDuringItsRenewalKeepsNoLink() throws Exception {
+        var renewal = new Hello(1, Hello.RENEWAL, TestNode.CLUSTER, TestNode.id(2), TestNode.id(1),
+                BACK);
+        try (var node = new TestNode(loops, 1)) {
+            node.connect(node.member(), member(2));
+            node.afterMessage = () -> node.transport.connect(List.of(node.member()),
+                    List.of(TestNode.id(2)));
+            try (var old = welcomed(node, hello(2, 1)); var renewed = welcomed(node, renewal)) {
+                send(old, TestNode.say(1), new PeerMessage.LinkRenewed());
+                assertEquals(0, answer(renewed).length);
+            }
+        }
+    }
+
     private static Socket welcomed(TestNode node, Hello hello) throws IOException {
         var caller = call(node);
         caller.getOutputStream().write(hello.encode());
@@ -125,9 +141,13 @@ class PeerPortTest {
         return caller;
     }
 
-    private static void send(Socket caller, PeerMessage message) throws IOException {
-        var frame = PeerCodec.encode(message);
-        caller.getOutputStream().write(frame.head(), 0, frame.headBytes());
+    private static void send(Socket caller, PeerMessage... messages) throws IOException {
+        var packet = new ByteArrayOutputStream();
+        for (var message : messages) {
+            var frame = PeerCodec.encode(message);
+            packet.write(frame.head(), 0, frame.headBytes());
+        }
+        packet.writeTo(caller.getOutputStream());
     }
 
     @Test

@@ -11,8 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.log.Identity;
+import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.TestPeer;
 import org.bellwether.transport.Transport;
 
@@ -22,6 +24,9 @@ final class TestNode extends TestPeer {
 
     final NettyTransport transport;
     final IoEventLoop loop;
+    /// Runs on the loop after each received message.
+    volatile Runnable afterMessage = () -> {
+    };
     private final Address address;
 
     TestNode(EventLoops loops, int number) throws IOException {
@@ -67,6 +72,12 @@ final class TestNode extends TestPeer {
     @Override
     public void onLoop(Runnable task) {
         loop.submit(task).syncUninterruptibly();
+    }
+
+    @Override
+    public void received(NodeId from, PeerMessage message) {
+        super.received(from, message);
+        afterMessage.run();
     }
 
     void awaitWarning(String part) {
