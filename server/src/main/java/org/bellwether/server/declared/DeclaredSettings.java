@@ -45,8 +45,10 @@ record DeclaredSettings(Declaration file, List<Setting> waiting) {
         } else if (isSkipped(Setting.REDELIVER_ALL, changes)
                 || isSkipped(Setting.REDELIVER_PREFIXES, changes)) {
             changes.remove(Setting.REDELIVER_ALL, "no");
-            changes.computeIfPresent(Setting.REDELIVER_PREFIXES,
-                    (setting, value) -> withPlainPrefixes(current.get(setting), value));
+            for (var list : List.of(Setting.REDELIVER_PREFIXES, Setting.REDELIVER_EXCLUDE)) {
+                changes.computeIfPresent(list,
+                        (_, value) -> withPlainPrefixes(current.get(list), value));
+            }
         }
         changes.keySet().removeIf(setting -> isSkipped(setting, changes));
         return changes;

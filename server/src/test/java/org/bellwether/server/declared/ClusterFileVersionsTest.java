@@ -231,6 +231,16 @@ class ClusterFileVersionsTest {
     }
 
     @Test
+    void anExclusionStaysAsLongAsTheSettingsThatNeedIt() throws Exception {
+        first.sees(fileWith(
+                Map.of(Setting.REDELIVER_ALL, "yes", Setting.REDELIVER_EXCLUDE, "tokens:")));
+        first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "celery, rq:")));
+        assertEquals("tokens:", inEffect(Setting.REDELIVER_EXCLUDE));
+        first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "celery rq:")));
+        assertEquals("", inEffect(Setting.REDELIVER_EXCLUDE));
+    }
+
+    @Test
     void prefixesWaitWithTheirExclusion() {
         var file = fileWith(Map.of(Setting.TIMEOUT, "3", Setting.REDELIVER_PREFIXES, "app:",
                 Setting.REDELIVER_EXCLUDE, "app:tokens"));
