@@ -162,12 +162,13 @@ final class ConnectionPops {
     /// @param isSilent whether the connection drops its replies
     /// @return whether it must drop this one, because the elements in it return to their queue
     boolean withholds(RespRequest request, boolean isSilent) {
-        if (running.isEmpty() || !(running.remove(request) instanceof RunningPop(var delivery, var bytes))
+        if (running.isEmpty()
+                || !(running.remove(request) instanceof RunningPop(var delivery, var bytes))
                 || !delivery.answered(request.outcome(), bytes))
             return false;
         if (request.hasEffectsInReply()) poppingProgram = identityOf(request);
         // Only its reply shows that a new connection's program is a pop.
-        boolean isTooLate = server.dismissal().isQuorumEnding();
+        boolean isTooLate = request.hasEffectsInReply() && server.dismissal().isQuorumEnding();
         if (isTooLate) connection.endSilently();
         if (isSilent || isClientGone || isTooLate) {
             delivery.abandon();
