@@ -184,6 +184,36 @@ class SeveralNodesTest {
                 .supplyAsync(leader.node.redelivery().stops()::endsQuorum, loops.next()).join());
     }
 
+    private void beginToEndQuorum() throws Exception {
+        for (var node : cluster.nodes())
+            if (!node.equals(replica)) prepareToStop(node, Duration.ZERO);
+        await("an ending quorum", () -> CompletableFuture
+                .supplyAsync(replica.node.redelivery().stops()::endsQuorum, loops.next()).join());
+    }
+
+    /// A busy node always has a running script, and each may turn out to be a pop.
+    @Test
+    void aStopWaitsForNoProgramThatBeginsWhileTheQuorumEnds() throws Exception {
+        pushJob();
+        beginToEndQuorum();
+        replica.loop.execute(() -> replica.node.redelivery().newRecipient().begin());
+        prepareToStop(replica, Duration.ofDays(1));
+    }
+
+    @Test
+    void aRunningPopDeliversAnUnprotectedJobWhileTheQuorumEnds() throws Exception {
+        pushJob();
+        client.say("RPUSH unprotected two");
+        var held = new CompletableFuture<PeerMessage>();
+        replica.transport.sendFilter = message -> Optional.of(message)
+                .filter(each -> !(each instanceof PeerMessage.Forward && held.complete(each)));
+        var worker = connect(replica).line("LMPOP 2 unprotected jobs LEFT");
+        var pop = held.get();
+        beginToEndQuorum();
+        replica.loop.execute(() -> replica.transport.send(leader.self.id(), pop));
+        assertEquals(List.of("unprotected", List.of("two")), worker.read());
+    }
+
     @Test
     void aStopEndsWithoutConsent_andACrashDuringItIsAFailure() throws Exception {
         pushJob();

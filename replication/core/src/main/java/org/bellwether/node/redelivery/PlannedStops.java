@@ -3,6 +3,7 @@ package org.bellwether.node.redelivery;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.bellwether.api.NodeId;
 import org.bellwether.raft.Raft;
@@ -70,11 +71,11 @@ public final class PlannedStops {
         stopping.remove(peer);
     }
 
-    void onTick(Raft core, boolean hasUnconfirmed) {
+    void onTick(Raft core, BooleanSupplier hasUnconfirmed) {
         stopping.removeIf(node -> !isRunning(node));
         endsQuorum = !stopping.isEmpty() && isQuorum(core, this::isRunning)
                 && !isQuorum(core, node -> isRunning(node) && !stopping.contains(node));
-        if (endsQuorum && hasUnconfirmed) return;
+        if (endsQuorum && hasUnconfirmed.getAsBoolean()) return;
         unanswered.forEach(node -> send(node, new PeerMessage.PlannedStop(true)));
         unanswered.clear();
     }

@@ -58,6 +58,8 @@ public final class Redelivery {
     private int batchesInFlight;
     private long lastBatchNanos;
     private long lastNumber;
+    /// The last pop that began while the quorum was not ending. Later ones deliver no job.
+    private long lastTimelyNumber;
     private long confirmed;
     private long unprotected;
     private long nextWarningNanos;
@@ -65,7 +67,8 @@ public final class Redelivery {
 
     /// @param keptPops  in the whole cluster, like `keptBytes`
     /// @param confirmed by this process, like `returned` and `unprotected`
-    public record Figures(long keptPops, long keptBytes, long confirmed, long returned, long unprotected) {}
+    public record Figures(long keptPops, long keptBytes, long confirmed, long returned,
+            long unprotected) {}
 
     public Redelivery(RedeliveryParts parts) {
         this.parts = parts;
@@ -200,7 +203,8 @@ public final class Redelivery {
         failures.onTick();
         kept = parts.machine().catalog().kept();
         long now = failures.nowNanos();
-        stops.onTick(core, hasUnconfirmed());
+        if (!stops.endsQuorum()) lastTimelyNumber = lastNumber;
+        stops.onTick(core, this::hasTimelyUnconfirmed);
         long confirmNanos = stops.endsQuorum() ? LAST_CONFIRM_NANOS : CONFIRM_NANOS;
         while (!sent.isEmpty()
                 && (isStopping || isLeaving || now - sent.getFirst().sentNanos >= confirmNanos))
@@ -274,5 +278,10 @@ public final class Redelivery {
     /// Whether the end of this process would repeat pops that are not in doubt.
     public boolean hasUnconfirmed() {
         return known.size() > inDoubt.size();
+    }
+
+    private boolean hasTimelyUnconfirmed() {
+        return known.stream().filter(id -> id.number() <= lastTimelyNumber).skip(inDoubt.size())
+                .findAny().isPresent();
     }
 }
