@@ -44,9 +44,9 @@ final class PollFinder {
     private void onCall(int database, StoreCall call) {
         var arguments = call.arguments();
         switch (call.signature().name()) {
-            case "LPOP", "RPOP", "LMPOP" ->
+            case "LPOP", "RPOP", "LMPOP", "BLPOP", "BRPOP", "BLMPOP" ->
                 add(database, call.keys(), ValueType.LIST, Poll.Form.POP);
-            case "ZPOPMIN", "ZPOPMAX", "ZMPOP" ->
+            case "ZPOPMIN", "ZPOPMAX", "ZMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP" ->
                 add(database, call.keys(), ValueType.ZSET, Poll.Form.POP);
             case "LMOVE", "RPOPLPUSH" -> {
                 if (!arguments.get(0).equals(arguments.get(1)))

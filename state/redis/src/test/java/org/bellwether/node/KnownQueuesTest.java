@@ -171,6 +171,19 @@ class KnownQueuesTest {
     }
 
     @Test
+    void aBlockingPopThatNeedNotWaitShowsAllItsQueues() throws Exception {
+        startProtected();
+        run("RPUSH high a b c", "RPUSH low a", "RPUSH lowest a", "ZADD first 1 a", "ZADD next 1 a",
+                "BRPOP high low 0", "BZPOPMIN first next 0");
+        block(cluster.replica(), "BRPOP high lowest 0");
+        LocalCluster.await("both pops",
+                () -> report(cluster.leader()) instanceof QueueReport.Listed(var queues, int _)
+                        && queues.stream().anyMatch(queue -> queue.pops() == 2));
+        evictAllThatMayGo();
+        awaitOnlyKeys("high", "low", "lowest", "next");
+    }
+
+    @Test
     void aQueueWithoutWorkersIsShownAfterAFlushASwapAndAHandover() throws Exception {
         start(RulesVersion.NEWEST);
         run("RPUSH jobs a b", "LPOP jobs", "RPUSH reply a", "LPOP reply");
