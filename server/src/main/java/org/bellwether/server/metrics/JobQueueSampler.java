@@ -60,7 +60,7 @@ final class JobQueueSampler {
                 "Whether the queue needs redelivery, and neither has it nor is excluded.",
                 queues.stream().anyMatch(queue -> queue.protection() == Protection.NONE), labels);
         samples.gauge("bellwether_job_queue_unattended",
-                "Whether a list or stream has jobs, but no worker that waits, polls, or has popped"
+                "Whether the queue has jobs, but no worker that waits, polls, or has popped"
                         + " in the last 5 minutes.",
                 queues.stream().anyMatch(JobQueueSampler::isUnattended), labels);
     }
@@ -71,8 +71,8 @@ final class JobQueueSampler {
     }
 
     private static boolean isUnattended(QueueFigures queue) {
-        // The jobs of a sorted set may not be due yet, and an excluded list may hold tokens.
-        if (queue.type().equals("zset") || queue.protection() == Protection.EXCLUDED) return false;
+        // An excluded list may hold tokens.
+        if (queue.isSchedule() || queue.protection() == Protection.EXCLUDED) return false;
         var sincePop = queue.sinceLastPop();
         return queue.expectsWorkers() && queue.length() > 0 && queue.waiting() == 0
                 && queue.sinceWorker().compareTo(POLL_TIME) > 0

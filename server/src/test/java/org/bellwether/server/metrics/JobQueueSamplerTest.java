@@ -28,7 +28,7 @@ class JobQueueSamplerTest {
 
     private static QueueFigures withOneJob(String key) {
         return new QueueFigures(0, Bytes.utf8(key), "list", 1, 0, 0, 0, null, Duration.ofHours(1),
-                0, List.of(), Protection.NONE, true, true);
+                0, List.of(), Protection.NONE, true, true, false);
     }
 
     @Test
@@ -60,6 +60,7 @@ class JobQueueSamplerTest {
             empty,             list,   0, 0, PT6M, PT6M, NONE,       true,  0
             busy worker,       list,   9, 0, PT4M, PT4M, NONE,       true,  0
             throttled worker,  list,   9, 1, PT6M, PT0S, LIBRARY,    true,  0
+            priority queue,    zset,   9, 0, PT6M, PT6M, NONE,       true,  1
             scheduled jobs,    zset,   9, 0, PT6M, PT6M, NONE,       true,  0
             semaphore,         list,   9, 0, PT6M, PT6M, EXCLUDED,   true,  0
             abandoned replies, list,   9, 0, PT6M, PT6M, NONE,       false, 0
@@ -68,7 +69,8 @@ class JobQueueSamplerTest {
             @Nullable Duration sincePop, Duration sinceWorker, Protection protection,
             boolean expectsWorkers, double expected) {
         var queue = new QueueFigures(0, Bytes.utf8("key"), type, length, waiting, 100, 0, sincePop,
-                sinceWorker, 0, List.of(), protection, true, expectsWorkers);
+                sinceWorker, 0, List.of(), protection, true, expectsWorkers,
+                name.equals("scheduled jobs"));
         assertEquals(expected, sample("unattended", List.of(queue)).get("key"), name);
     }
 }

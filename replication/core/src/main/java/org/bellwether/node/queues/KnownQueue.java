@@ -7,6 +7,7 @@ import java.util.Objects;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.node.queues.QueueFigures.Protection;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ final class KnownQueue {
     private static final long RATE_STEP_MILLIS = Duration.ofSeconds(40).toMillis();
     private static final long MINUTE_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final long NOTE_AGE_MILLIS_MAX = Duration.ofDays(1).toMillis();
+    /// A queue counts as unprotected for this long after a pop has exceeded a limit of redelivery.
+    private static final long OVER_LIMIT_MILLIS = Duration.ofHours(1).toMillis();
     private static final Duration IDLE_MAX = Duration.ofDays(7);
     /// For a queue that was in use for less than a minute.
     private static final Duration BRIEF_IDLE_MAX = Duration.ofHours(1);
@@ -38,8 +41,10 @@ final class KnownQueue {
     private final long addedMillis;
     private ValueType type;
     private boolean isRecorded;
+    private boolean isPopped;
     /// Whether the last pop was not kept although the settings cover the key.
     private boolean escapesRedelivery;
+    private long overLimitUntilMillis;
     private int takes;
     private long firstSeenMillis;
     private long lastSeenMillis;
@@ -74,12 +79,18 @@ final class KnownQueue {
     /// Adds what an earlier leader knew.
     void inherit(QueueNote note) {
         isStored = true;
+        isPopped |= note.isPopped();
         if (takes == 0) isRecorded = note.isRecorded();
         takes = Math.min(takes + note.takes(), REGULAR_TAKES);
         firstSeenMillis = Math.min(firstSeenMillis, note.firstSeenMillis());
     }
 
-    void onWorker(long nowMillis) {
+    void onPoll(Poll poll, long nowMillis) {
+        isPopped |= poll.form() == Poll.Form.POP;
+        onWorker(nowMillis);
+    }
+
+    private void onWorker(long nowMillis) {
         lastSeenMillis = nowMillis;
     }
 
@@ -91,6 +102,8 @@ final class KnownQueue {
         type = take.type();
         isRecorded = take.fate() == Take.Fate.RECORDED;
         escapesRedelivery = take.fate() == Take.Fate.UNKEPT && settings.cover(key.key());
+        if (take.fate() == Take.Fate.OVER_LIMIT)
+            overLimitUntilMillis = nowMillis + OVER_LIMIT_MILLIS;
         takes = Math.min(takes + 1, REGULAR_TAKES);
         pops += take.elements();
         lastPopMillis = nowMillis;
@@ -142,6 +155,10 @@ final class KnownQueue {
         return signs() > 0;
     }
 
+    private boolean isSchedule() {
+        return type == ValueType.ZSET && !isPopped;
+    }
+
     private boolean expectsWorkers() {
         return minutesInUse() > 0 && takes > 0 && !expires && !isWakeUpKey;
     }
@@ -152,7 +169,7 @@ final class KnownQueue {
     }
 
     QueueNote note() {
-        return new QueueNote(type, isRecorded, takes, firstSeenMillis, lastSeenMillis);
+        return new QueueNote(type, isRecorded, isPopped, takes, firstSeenMillis, lastSeenMillis);
     }
 
     /// Whether a stored note would mislead the next leader. A queue in steady use is written after
@@ -164,7 +181,7 @@ final class KnownQueue {
                 ? minutesInUse() > 0
                 : lastSeenMillis - stored.lastSeenMillis() > NOTE_AGE_MILLIS_MAX;
         return isOld || stored.type() != type || stored.isRecorded() != isRecorded
-                || stored.takes() != takes;
+                || stored.isPopped() != isPopped || stored.takes() != takes;
     }
 
     QueueFigures figures(QueuePrefixes settings, long nowMillis) {
@@ -174,14 +191,14 @@ final class KnownQueue {
                 (pops - rateStart.pops) / seconds,
                 pops == 0 ? null : Duration.ofMillis(nowMillis - lastPopMillis),
                 Duration.ofMillis(Math.max(0, nowMillis - workerMillis)), redelivered,
-                Arrays.stream(lengths).boxed().toList(), protection(settings), isEstablished(),
-                expectsWorkers());
+                Arrays.stream(lengths).boxed().toList(), protection(settings, nowMillis),
+                isEstablished(), expectsWorkers(), isSchedule());
     }
 
-    private Protection protection(QueuePrefixes settings) {
+    private Protection protection(QueuePrefixes settings, long nowMillis) {
         if (isRecorded || isWakeUpKey) return Protection.LIBRARY;
         if (settings.exclude(key.key())) return Protection.EXCLUDED;
-        return settings.cover(key.key()) && !escapesRedelivery
+        return settings.cover(key.key()) && !escapesRedelivery && nowMillis >= overLimitUntilMillis
                 ? Protection.REDELIVERY
                 : Protection.NONE;
     }

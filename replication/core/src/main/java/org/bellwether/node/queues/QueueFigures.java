@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// @param isEstablished false while it may be a short-lived list of replies
 /// @param expectsWorkers whether workers have served it for a minute, and it is neither a wake-up
 ///                      key nor has a TTL
+/// @param isSchedule    whether it is a sorted set whose jobs may not be due yet
 public record QueueFigures(int database, Bytes key, String type, long length, int waiting,
         long pops, double popsPerSecond, @Nullable Duration sinceLastPop, Duration sinceWorker,
         long redelivered, List<Long> lengths, Protection protection, boolean isEstablished,
-        boolean expectsWorkers) {
+        boolean expectsWorkers, boolean isSchedule) {
     public static final Duration HISTORY_STEP = Duration.ofSeconds(10);
     /// More than a list of replies usually has.
     private static final int REGULAR_POPS = 20;

@@ -36,7 +36,7 @@ final class QueueReportCodec {
                 .i32(queue.lengths().size());
         queue.lengths().forEach(out::i64);
         out.text(queue.protection().name()).bool(queue.isEstablished())
-                .bool(queue.expectsWorkers());
+                .bool(queue.expectsWorkers()).bool(queue.isSchedule());
     }
 
     static QueueReport decode(byte[] encoded) {
@@ -54,7 +54,7 @@ final class QueueReportCodec {
         return new QueueFigures(in.u8(), in.bytes(), in.text(), in.i64(), in.i32(), in.i64(),
                 Double.longBitsToDouble(in.i64()), sincePop(in.i64()), Duration.ofMillis(in.i64()),
                 in.i64(), in.list(Long.BYTES, "lengths", in::i64), Protection.valueOf(in.text()),
-                in.bool(), in.bool());
+                in.bool(), in.bool(), in.bool());
     }
 
     private static @Nullable Duration sincePop(long millis) {

@@ -93,7 +93,7 @@ final class QueueTable {
         var queue = showsQueue
                 ? findOrAdd(poll.key(), poll.type(), poll.form() == Poll.Form.MOVE, FULL_BYTES)
                 : queues.get(poll.key());
-        if (queue != null) queue.onWorker(nowMillis);
+        if (queue != null) queue.onPoll(poll, nowMillis);
     }
 
     private @Nullable KnownQueue findOrAdd(Location key, ValueType type, boolean isRecorded,
@@ -101,7 +101,7 @@ final class QueueTable {
         var queue = queues.get(key);
         if (queue != null || bytes >= bytesMax) return queue;
         if (settings.get().coversAll() && earlyNotes++ < EARLY_NOTES_MAX) unsaved.add(key);
-        return add(key, new QueueNote(type, isRecorded, 0, nowMillis, nowMillis));
+        return add(key, new QueueNote(type, isRecorded, false, 0, nowMillis, nowMillis));
     }
 
     private KnownQueue add(Location key, QueueNote note) {

@@ -10,12 +10,15 @@ import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
+import org.bellwether.node.queues.QueueFigures.Protection;
 import org.junit.jupiter.api.Test;
 
 /// Tests which queues a leader keeps, on a clock that the test sets.
 class QueueTableTest {
-    private final QueueTable table = new QueueTable(() -> QueuePrefixes.NONE);
+    private final QueueTable table = new QueueTable(
+            () -> new QueuePrefixes(false, List.of(Bytes.utf8("covered")), List.of()));
 
     private static Location key(String name) {
         return new Location(0, Bytes.utf8(name));
@@ -63,6 +66,33 @@ class QueueTableTest {
         var figures = table.report(1024).queues().getFirst();
         assertEquals(2, figures.redelivered());
         assertEquals(Duration.ofMinutes(5), figures.sinceWorker());
+    }
+
+    @Test
+    void aPopOverALimitShowsForAnHour_alsoIfLaterOnesAreKept() {
+        table.onTake(new Take(key("covered"), ValueType.LIST, 1, Take.Fate.OVER_LIMIT), true);
+        surveyAt(Duration.ofMinutes(59));
+        table.onTake(new Take(key("covered"), ValueType.LIST, 1, Take.Fate.KEPT), true);
+        assertEquals(Protection.NONE, table.report(1024).queues().getFirst().protection());
+        surveyAt(Duration.ofMinutes(61));
+        assertEquals(Protection.REDELIVERY, table.report(1024).queues().getFirst().protection());
+    }
+
+    @Test
+    void aPriorityQueueIsNoSchedule_alsoUnderTheNextLeader() {
+        table.onPoll(new Poll(key("priority"), ValueType.ZSET, Poll.Form.POP), true);
+        table.onPoll(new Poll(key("schedule"), ValueType.ZSET, Poll.Form.DUE_SCORES), true);
+        surveyAt(Duration.ofMinutes(2));
+        var next = new QueueTable(() -> QueuePrefixes.NONE);
+        for (var queue : table.all()) {
+            table.onTake(new Take(queue.key, ValueType.ZSET, 1, Take.Fate.UNKEPT), true);
+            next.inherit(queue.key, QueueNote.decode(queue.note().encode()));
+        }
+        next.rank(next.all());
+        for (var each : List.of(table, next)) {
+            assertEquals(List.of(false, true),
+                    each.report(1024).queues().stream().map(QueueFigures::isSchedule).toList());
+        }
     }
 
     @Test
