@@ -3,11 +3,12 @@ package org.bellwether.cli.monitoring;
 import static org.bellwether.cli.monitoring.Cells.time;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.bellwether.api.Address;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
-import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
@@ -29,18 +30,20 @@ public final class StatusCommand implements Runnable {
 
     @Override
     public void run() {
-        var client = nodes.clientOfAnyLocalNode();
-        var answer = client.ask(Call.get("/v1/cluster"));
+        var answer = nodes.clientOfAnyLocalNode().ask(Call.get("/v1/cluster"));
         var status = ClusterStatus.of(answer);
         if (json) {
             System.out.println(Printable.json(answer.text()));
         } else {
             print(answer, status);
-            if (!status.leaderName().isEmpty()) warnOfQueues(client.only(answer.node()));
+            if (!status.leaderName().isEmpty()) warnOfQueues(answer.node());
         }
     }
 
-    private static void warnOfQueues(NodeClient client) {
+    /// Waits only briefly, because the node asks a leader that may just have failed.
+    private void warnOfQueues(Address node) {
+        var client = nodes.impatientClientOf(List.of(node), nodes.timeout().dividedBy(5))
+                .only(node);
         try {
             QueuesCommand.warnOfRisk(NodeJson.object(client.ask(Call.get(QueuesCommand.PATH))));
         } catch (Failure unavailable) {
