@@ -13,7 +13,10 @@ let Queue;
 /** @typedef {{all: boolean, prefixes: !Array<string>, exclude: !Array<string>, kept_pops: number}} */
 let Redelivery;
 
-/** @typedef {{queues: !Array<!Queue>, step_ms: number, omitted: (number|undefined), redelivery: (!Redelivery|undefined)}} */
+/**
+ * @typedef {{queues: !Array<!Queue>, step_ms: number, omitted: (number|undefined), redelivery: (!Redelivery|undefined),
+ *     needs_upgrade: (boolean|undefined)}}
+ */
 let Report;
 
 const COLUMNS = ['$queue', '#length', 'trend', 'protection', '#waiting workers', '#pops/s', '#last pop', '#redelivered', 'type', '#database'];
@@ -69,7 +72,9 @@ export function Queues() {
       <h2>Queues <span class="quiet">counted since the last change of leader</span></h2>
       <${Problem} text=${loaded.error} />
       ${atRisk.length > 0 && html`<p>A node failure can lose jobs of ${counted(atRisk.length, 'busy queue')}.
-        ${atRisk.some(queue => !queue.covered) && html` To protect them, run <code>bell config redeliver-all yes</code>.`}</p>`}
+        ${atRisk.some(queue => !queue.covered) && html` To protect them, run <code>bell config redeliver-all yes</code>.`}
+        ${report.needs_upgrade ? html` First finish the upgrade with <code>bell upgrade</code>.` :
+          atRisk.some(queue => queue.covered) && ' Redelivery cannot keep a pop that also writes another key or exceeds a limit.'}</p>`}
       ${report && html`
         <${Table} columns=${COLUMNS} rows=${report.queues.map(queue => cellsOf(queue, report.step_ms))}
           empty="A queue appears here when a worker takes from it." />

@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
 public final class QueuesCommand implements Runnable {
     static final String PATH = "/v1/queues";
     private static final int WARNING_NAMES_MAX = 5;
+    private static final String ADVICE = "`bell config redeliver-all yes` turns on redelivery";
 
     @Option(names = "--json", description = "Print the JSON response of `GET /v1/queues`.")
     private boolean json;
@@ -72,9 +73,14 @@ public final class QueuesCommand implements Runnable {
 
     /// Names the busiest queues that could lose jobs, if the report has any.
     static void warnOfRisk(Map<?, ?> report) {
-        warnOfRisk(report, false, "`bell config redeliver-all yes` protects them");
-        warnOfRisk(report, true, "redelivery is on, but did not keep their last pops"
-                + " (see docs/redelivery.md)");
+        if (Boolean.TRUE.equals(report.get("needs_upgrade"))) {
+            warnOfRisk(report, false, "after `bell upgrade`, " + ADVICE);
+            warnOfRisk(report, true, "until `bell upgrade`, redelivery keeps only plain list pops");
+        } else {
+            warnOfRisk(report, false, ADVICE);
+            warnOfRisk(report, true, "redelivery is on, but cannot keep a pop that also writes"
+                    + " another key or exceeds a limit (see docs/redelivery.md)");
+        }
     }
 
     private static void warnOfRisk(Map<?, ?> report, boolean isCovered, String advice) {

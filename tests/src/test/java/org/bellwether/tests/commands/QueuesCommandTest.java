@@ -106,6 +106,18 @@ class QueuesCommandTest {
     }
 
     @Test
+    void statusSaysWhyACoveredQueueIsAtRisk() {
+        bell("config redeliver-all yes");
+        for (int i = 0; i < POPS; i++) {
+            redis.lpush("jobs", "job");
+            redis.eval("local job = redis.call('lpop', KEYS[1]) redis.call('set', KEYS[2], job)"
+                    + " return job", 2, "jobs", "worker");
+        }
+        assertSays("'jobs'; redelivery is on, but cannot keep a pop that also writes another key",
+                bell("status"));
+    }
+
+    @Test
     void aUserSeesOnlyTheQueuesThatItMayRead() throws Exception {
         bell("config redeliver-prefixes secret:safe");
         List.of("app:mail", "secret:mail", "secret:safe").forEach(this::work);

@@ -233,6 +233,18 @@ class RollingUpgradeTest {
         Typed.run(Exit.OK, "status", "--node", http(1));
     }
 
+    @Test
+    void statusAdvisesTheUpgradeBeforeASettingThatNeedsIt() {
+        create(OldRelease.V0_3_0);
+        restart(1, BellProcess::start);
+        Typed.run(Exit.OK, "transfer", "n1", "--node", http(1));
+        ask(1, client -> {
+            client.rpush("jobs", Collections.nCopies(30, "job").toArray(String[]::new));
+            client.lpop("jobs", 20);
+        });
+        Await.until("the advice", () -> status().contains("'jobs'; after `bell upgrade`"));
+    }
+
     /// Restarts a node with today's program, while clients wait on the others.
     private void replace(int node, SecureApplication application) {
         var others = NODES.stream().filter(other -> other != node).toList();
