@@ -121,6 +121,7 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
     }
 
     ProgramRunner newProgramRunner(KeyValueStore node) {
-        return JobPrograms.before(language == null ? CommandPrograms::run : language.newRunner(node));
+        return JobPrograms
+                .before(language == null ? CommandPrograms::run : language.newRunner(node));
     }
 }

@@ -89,7 +89,8 @@ class RedeliveryTest {
         try (var worker = node.connect()) {
             assertEquals("job", worker.say("RPOP q"));
         }
-        FakeNode.await("a decision", () -> ask("INFO stats").matches("(?s).*_(confirmed|returned)_pops:1.*"));
+        FakeNode.await("a decision",
+                () -> ask("INFO stats").matches("(?s).*_(confirmed|returned)_pops:1.*"));
         assertEquals("0", ask("LLEN q"));
     }
 

@@ -69,8 +69,9 @@ class KeptPopsTest {
         var jobs = CallingMachine.numbered("#" + "j".repeat(300), 0, 600);
         machine.play("RPUSH q " + jobs + "; RPOP q 2".repeat(300));
         assertEquals(0, machine.leader.machine.size());
-        assertEquals(machine.pops.subList(11, 31), machine.leader.machine.keptPops(machine.pops.get(10), 20, 1 << 20)
-                .stream().map(KeptPops.Summary::id).toList());
+        assertEquals(machine.pops.subList(11, 31),
+                machine.leader.machine.keptPops(machine.pops.get(10), 20, 1 << 20)
+                        .stream().map(KeptPops.Summary::id).toList());
         machine.play("RETURN");
         assertEquals(jobs, elements(0, "q"));
         machine.play("LPOP q; ".repeat(600) + "CONFIRM");
@@ -98,6 +99,7 @@ class KeptPopsTest {
 
     @Test
     void olderRulesRefuseTheSetting() {
-        assertEquals(new Outcome.Refused(Machine.needsNewerRules(6, 5)), new QueueMachine(RulesVersion.V5).write(QueueMachine.ENABLE));
+        assertEquals(new Outcome.Refused(Machine.needsNewerRules(6, 5)),
+                new QueueMachine(RulesVersion.V5).write(QueueMachine.ENABLE));
     }
 }

@@ -77,7 +77,8 @@ final class QueueMachine {
         var words = line.split(" ", -1);
         var key = Bytes.utf8(words[Math.min(1, words.length - 1)]);
         return switch (words[0]) {
-            case "DB1" -> new Command.InDatabase(1, (Command.Plain) step(line.substring(4), isSingle));
+            case "DB1" ->
+                new Command.InDatabase(1, (Command.Plain) step(line.substring(4), isSingle));
             case "DEL" -> new Command.Delete(key);
             case "SET" -> new Command.Put(key, key);
             case "RENAME" -> new Command.Rename(key, Bytes.utf8(words[2]), true);

@@ -289,7 +289,9 @@ final class InfoCommand {
         line("total_error_replies", server.counters().errors);
         line("evicted_clients", server.counters().evicted);
         var redelivery = server.node().redelivery();
-        var pops = redelivery == null ? new Redelivery.Figures(0, 0, 0, 0, 0) : redelivery.figures();
+        var pops = redelivery == null
+                ? new Redelivery.Figures(0, 0, 0, 0, 0)
+                : redelivery.figures();
         lineAboutKeys("redelivery_kept_pops", pops.keptPops());
         lineAboutKeys("redelivery_kept_bytes", pops.keptBytes());
         lineAboutKeys("redelivery_confirmed_pops", pops.confirmed());

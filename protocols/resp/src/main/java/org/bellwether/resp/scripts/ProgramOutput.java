@@ -79,7 +79,9 @@ sealed interface ProgramOutput {
         int format = in.u8();
         if (format != FORMAT) throw new IllegalArgumentException("an output of version " + format);
         int kind = in.u8();
-        var output = kind == KEPT ? new Kept(in.i32(), readTimed(in.u8(), in)) : readTimed(kind, in);
+        var output = kind == KEPT
+                ? new Kept(in.i32(), readTimed(in.u8(), in))
+                : readTimed(kind, in);
         in.end("the output");
         return output;
     }

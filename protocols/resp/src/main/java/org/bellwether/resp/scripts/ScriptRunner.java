@@ -43,7 +43,8 @@ public final class ScriptRunner implements ProgramRunner {
             var result = runAll(program, run);
             int keptBytes = keepRemoved(program, result, draft);
             var timed = withTime.apply(result);
-            var output = (keptBytes > 0 ? new ProgramOutput.Kept(keptBytes, timed) : timed).encode();
+            var output = (keptBytes > 0 ? new ProgramOutput.Kept(keptBytes, timed) : timed)
+                    .encode();
             if (output.length() > run.bytesMax())
                 throw ScriptStoppedException.output(run.bytesMax());
             return output;

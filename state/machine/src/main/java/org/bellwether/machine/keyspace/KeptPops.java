@@ -106,7 +106,8 @@ public final class KeptPops {
 
     private static void pushBack(ChangedKeyspace keyspace, StoredPop.Part part) {
         var queue = QueueRow.withSerial(keyspace, part.serial());
-        if (queue == null || !(queue.locationIn(keyspace) instanceof Location(int database, var key)))
+        if (queue == null
+                || !(queue.locationIn(keyspace) instanceof Location(int database, var key)))
             return;
         boolean isLeft = part.origin() == Origin.LEFT_END;
         // A write of another type has removed the queue's row, so only wrong tables have one here.

@@ -83,7 +83,8 @@ public record QueueRow(Bytes rowKey, long serial, long deadline, long pops, Valu
         var queue = of(keyspace, from);
         if (queue == null) return;
         queue.remove(keyspace);
-        var moved = new QueueRow(rowKey(keyspace, to), queue.serial, queue.deadline, queue.pops, queue.type);
+        var moved = new QueueRow(rowKey(keyspace, to), queue.serial, queue.deadline, queue.pops,
+                queue.type);
         moved.storeName(keyspace);
         moved.store(keyspace);
     }
