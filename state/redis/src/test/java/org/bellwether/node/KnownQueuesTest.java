@@ -154,6 +154,13 @@ class KnownQueuesTest {
     }
 
     @Test
+    void theLengthOfASortedSetIsTheNumberOfItsMembers() throws Exception {
+        startProtected();
+        run("ZADD urgent 1 a 2 b 3 c", "ZPOPMIN urgent");
+        awaitQueues("urgent zset 2 0 1 NONE");
+    }
+
+    @Test
     void aReplicaReportsTheQueuesOfAllNodes() throws Exception {
         start(RulesVersion.NEWEST);
         set(Setting.REDELIVER_PREFIXES, "idle");

@@ -34,13 +34,13 @@ record QueueReading(@Nullable ValueType type, long length, boolean expires,
         if (row == null || !CollectionRow.isIn(row)) return absent;
         var collection = CollectionRow.decode(row.value());
         boolean expires = row.expires() != Versioned.NEVER;
-        return switch (collection.type()) {
-            case LIST, ZSET ->
-                new QueueReading(collection.type(), collection.root().size(), expires, note);
-            case STREAM -> new QueueReading(ValueType.STREAM, machine.calls()
-                    .streamBacklog(machine.inspect(keyspace, key.database()), key.key()), expires,
-                    note);
-            case STRING, HASH, SET -> absent;
+        var scope = machine.inspect(keyspace, key.database());
+        long length = switch (collection.type()) {
+            case LIST -> collection.root().size();
+            case ZSET -> machine.calls().sortedSets().sizeOf(scope, key.key());
+            case STREAM -> machine.calls().streamBacklog(scope, key.key());
+            case STRING, HASH, SET -> -1;
         };
+        return length < 0 ? absent : new QueueReading(collection.type(), length, expires, note);
     }
 }

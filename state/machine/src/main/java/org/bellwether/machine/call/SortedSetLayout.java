@@ -10,6 +10,8 @@ public interface SortedSetLayout {
     /// Returns the position from which the tree has one element for each member.
     long firstMemberIn(Tree set);
 
+    long sizeOf(CommandScope scope, Bytes key);
+
     byte[] memberAt(TreeCursor cursor);
 
     /// Adds a result of [#memberAt] like `ZADD NX`, and returns whether the set has lacked it.

@@ -19,6 +19,12 @@ public enum RedeliveredMembers implements SortedSetLayout {
     }
 
     @Override
+    public long sizeOf(CommandScope scope, Bytes key) {
+        var set = StoredSortedSet.find(scope, key);
+        return set == null ? 0 : set.size();
+    }
+
+    @Override
     public byte[] memberAt(TreeCursor cursor) {
         var scored = StoredSortedSet.memberIn(new Element(cursor.key(), cursor.value()));
         return ByteBuffer.allocate(Double.BYTES + scored.member().length).putDouble(scored.score())
