@@ -157,7 +157,7 @@ final class AtomicWrite implements Draft {
             return IMPORTING;
         } else {
             var running = new PopReturn(execution);
-            returned = running.perform(ids);
+            returned = running.perform(ids, work);
             returns = running.takes();
         }
         work.addBytes(keyspace.touchedBytes() - touched);

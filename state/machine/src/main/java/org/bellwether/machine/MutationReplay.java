@@ -40,6 +40,7 @@ final class MutationReplay {
         this.journal = journal;
         this.keys = new KeyMutator(keyspace, null);
         this.work = work;
+        keys.countWorkIn(work);
     }
 
     /// Applies the next direct mutation, or the next command on collections.

@@ -92,6 +92,7 @@ public final class OpenEntry {
         journal.drawOn(host.budget());
         host.budget().countMemory(() -> heldBytes() + bytes() + programBytes);
         this.execution = new CommandExecutor(keyspace, calls, journal, limits.bytesMax());
+        execution.keys().countWorkIn(work);
     }
 
     /// Lets watches notice the changes of earlier entries, which belong to the loop.

@@ -12,6 +12,7 @@ import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.scope.Take;
+import org.bellwether.machine.tree.Work;
 
 /// Executes [PopRelease#RETURN_POPS]. Members go back as with `ZADD NX`, so the rules need not know
 /// how a sorted set is stored.
@@ -37,11 +38,11 @@ final class PopReturn {
     }
 
     /// @return the number of pops that have returned
-    long perform(List<PopId> ids) {
+    long perform(List<PopId> ids, Work work) {
         int ended = 0;
         long returned = 0;
         for (; ended < ids.size(); ended++) {
-            var parts = KeptPops.returnable(execution.keyspace(), ids.get(ended));
+            var parts = KeptPops.returnable(execution.keyspace(), ids.get(ended), work);
             if (!returnMembers(parts)) break;
             for (var part : parts)
                 if (part.origin() != Origin.SORTED_SET) count(part, part.elements().size());

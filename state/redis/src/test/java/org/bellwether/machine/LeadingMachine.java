@@ -33,8 +33,11 @@ final class LeadingMachine {
     }
 
     OpenEntry open(long millis, Layers layers) {
-        return machine.open(layers, new Stamp(millis, millis), LIMITS, new DirectHost(layers))
-                .get();
+        return open(millis, new DirectHost(layers));
+    }
+
+    OpenEntry open(long millis, DirectHost host) {
+        return machine.open(host.rows(), new Stamp(millis, millis), LIMITS, host).get();
     }
 
     /// Executes and applies one entry, and returns its payload.

@@ -1,13 +1,18 @@
 package org.bellwether.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
+import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.keyspace.KeptTotals;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.redis.CallingMachine;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
@@ -126,6 +131,16 @@ class WriteTakesTest {
         }
         machine.play("RETURN; ".repeat(47) + "RETURN");
         assertEquals(":96", machine.read(0, "ZCARD q"));
+    }
+
+    @Test
+    void theConfirmationOfManyMembersLeavesTheLoop() {
+        machine.play("ZADD q " + CallingMachine.numbered("# j#", 0, 2_000) + "; ZPOPMIN q 2000");
+        var entry = machine.leader.open(1_700_000_000_000L, new DirectHost(
+                new Layers(machine.leader.machine, machine.leader.tables),
+                new TurnBudget(100_000, () -> 0, Long.MAX_VALUE)));
+        assertThrows(TurnOverException.class, () -> entry
+                .perform(PopRelease.CONFIRM_POPS.of(machine.pops), (_, _) -> Bytes.EMPTY));
     }
 
     @Test

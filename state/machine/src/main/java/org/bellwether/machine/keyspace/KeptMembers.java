@@ -17,9 +17,11 @@ import org.bellwether.machine.tree.Work;
 public final class KeptMembers {
     /// Any write can change all blocks of an index of this size.
     private static final int MEMBERS_MAX = 128 * 1024;
-    /// The loop indexes the members of one pop in one turn.
+    /// Later writes wait while the members of one pop are indexed.
     private static final int POP_MEMBERS_MAX = 16 * 1024;
     private static final int DIGEST_BYTES = 16;
+    /// The digest of a short member, and its place in the index.
+    private static final int MEMBER_STEPS = 100;
 
     private final HiddenTree index;
     private final long serial;
@@ -44,7 +46,7 @@ public final class KeptMembers {
         var kept = new KeptMembers(keyspace, queue.serial());
         var digests = new ArrayList<Bytes>(0);
         for (var member : members) {
-            work.add(DIGEST_BYTES + member.length() / Long.BYTES);
+            work.add(MEMBER_STEPS + member.length() / Long.BYTES);
             var digest = digestOf(ByteBuffer.wrap(member.array()));
             if (kept.index.tree.get(kept.keyOf(digest)) != null) digests.add(digest);
         }
@@ -61,27 +63,27 @@ public final class KeptMembers {
         kept.index.store(keyspace);
     }
 
-    void add(ChangedKeyspace keyspace, PopId pop, List<byte[]> elements) {
+    void add(ChangedKeyspace keyspace, PopId pop, List<byte[]> elements, Work work) {
         var id = pop.encode();
         for (var element : elements)
-            index.tree.put(keyOf(digestOf(element)), id);
+            index.tree.put(keyOf(element, work), id);
         index.store(keyspace);
     }
 
-    void remove(ChangedKeyspace keyspace, PopId pop, List<byte[]> elements) {
+    void remove(ChangedKeyspace keyspace, PopId pop, List<byte[]> elements, Work work) {
         var id = pop.encode();
         for (var element : elements) {
-            var key = keyOf(digestOf(element));
+            var key = keyOf(element, work);
             if (Arrays.equals(id, index.tree.get(key))) index.tree.remove(key);
         }
         index.store(keyspace);
     }
 
     /// Returns the elements of a pop that are neither cancelled nor replaced.
-    List<byte[]> remainingOf(PopId pop, List<byte[]> elements) {
+    List<byte[]> remainingOf(PopId pop, List<byte[]> elements, Work work) {
         var id = pop.encode();
         return elements.stream()
-                .filter(each -> Arrays.equals(id, index.tree.get(keyOf(digestOf(each))))).toList();
+                .filter(each -> Arrays.equals(id, index.tree.get(keyOf(each, work)))).toList();
     }
 
     /// @param element see [TakenElements#elements]
@@ -97,6 +99,11 @@ public final class KeptMembers {
         } catch (NoSuchAlgorithmException missing) {
             throw new IllegalStateException("every JDK has SHA-256", missing);
         }
+    }
+
+    private byte[] keyOf(byte[] element, Work work) {
+        work.add(MEMBER_STEPS + element.length / Long.BYTES);
+        return keyOf(digestOf(element));
     }
 
     private byte[] keyOf(Bytes digest) {

@@ -24,7 +24,8 @@ public final class KeptPops {
     private KeptPops() {}
 
     /// Keeps the elements of a pop, in place of any with the same ID.
-    public static void add(ChangedKeyspace keyspace, PopId id, List<TakenElements> taken) {
+    public static void add(ChangedKeyspace keyspace, PopId id, List<TakenElements> taken,
+            Work work) {
         var parts = new ArrayList<StoredPop.Part>(taken.size());
         for (var each : taken) {
             if (each.elements().isEmpty()) continue;
@@ -38,16 +39,16 @@ public final class KeptPops {
         kept.store(keyspace);
         var catalog = keyspace.rows().editCatalog();
         catalog.kept = catalog.kept.withPop(value.length);
-        if (replaced != null) onRemoved(keyspace, List.of(Map.entry(id, replaced)), false);
+        if (replaced != null) onRemoved(keyspace, List.of(Map.entry(id, replaced)), false, work);
         for (var part : parts) {
             if (part.origin() == Origin.SORTED_SET)
-                new KeptMembers(keyspace, part.serial()).add(keyspace, id, part.elements());
+                new KeptMembers(keyspace, part.serial()).add(keyspace, id, part.elements(), work);
         }
     }
 
     /// Returns what a pop could still put back, with the present names of its queues. Empty arrays
     /// stand for the elements of lists.
-    public static List<TakenElements> returnable(ChangedKeyspace keyspace, PopId id) {
+    public static List<TakenElements> returnable(ChangedKeyspace keyspace, PopId id, Work work) {
         var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
         if (value == null) return List.of();
         var found = new ArrayList<TakenElements>(1);
@@ -56,7 +57,8 @@ public final class KeptPops {
             var key = queue == null ? null : queue.locationIn(keyspace);
             if (queue == null || key == null) continue;
             var elements = part.origin() == Origin.SORTED_SET
-                    ? new KeptMembers(keyspace, part.serial()).remainingOf(id, part.elements())
+                    ? new KeptMembers(keyspace, part.serial()).remainingOf(id, part.elements(),
+                            work)
                     : part.elements();
             if (!elements.isEmpty())
                 found.add(new TakenElements(key, queue.deadline(), part.origin(), elements));
@@ -68,7 +70,8 @@ public final class KeptPops {
     ///
     /// @param returns whether elements go back into their lists, at a revision for each part of a
     ///                pop. Members return by ordinary mutations before this
-    public static void release(ChangedKeyspace keyspace, List<PopId> ids, boolean returns) {
+    public static void release(ChangedKeyspace keyspace, List<PopId> ids, boolean returns,
+            Work work) {
         var kept = new HiddenTree(keyspace, RowKeys.KEPT_POPS);
         var removed = new ArrayList<Map.Entry<PopId, byte[]>>(ids.size());
         for (var id : ids) {
@@ -76,11 +79,11 @@ public final class KeptPops {
             if (pop != null) removed.add(Map.entry(id, pop));
         }
         kept.store(keyspace);
-        onRemoved(keyspace, removed, returns);
+        onRemoved(keyspace, removed, returns, work);
     }
 
     private static void onRemoved(ChangedKeyspace keyspace, List<Map.Entry<PopId, byte[]>> pops,
-            boolean returns) {
+            boolean returns, Work work) {
         if (pops.isEmpty()) return;
         var partsBySerial = new TreeMap<Long, Integer>();
         long bytes = 0;
@@ -88,7 +91,7 @@ public final class KeptPops {
             for (var part : StoredPop.partsIn(pop.getValue(), returns)) {
                 if (part.origin() == Origin.SORTED_SET) {
                     new KeptMembers(keyspace, part.serial()).remove(keyspace, pop.getKey(),
-                            part.elements());
+                            part.elements(), work);
                 } else if (returns) {
                     pushBack(keyspace, part);
                 }

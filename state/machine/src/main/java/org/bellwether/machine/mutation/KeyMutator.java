@@ -20,6 +20,7 @@ import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.keyspace.QueueRow;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.UploadedPieces;
+import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the [direct][Mutation.Direct] mutations, and reports them to the followers of the changes.
@@ -30,12 +31,18 @@ public final class KeyMutator {
     private final ChangedKeyspace keyspace;
     private final ChangeNotifier notifier;
     private final @Nullable Journal journal;
+    private Work work = new Work(Long.MAX_VALUE);
 
     /// @param journal gets the mutations that have an effect; null if none are recorded
     public KeyMutator(ChangedKeyspace keyspace, @Nullable Journal journal) {
         this.keyspace = keyspace;
         this.notifier = keyspace.notifier();
         this.journal = journal;
+    }
+
+    /// Lets a mutation of many kept members use up the loop's turn, so that its entry leaves the loop.
+    public void countWorkIn(Work ofEntry) {
+        work = ofEntry;
     }
 
     /// Ends a command that has changed something.
@@ -115,10 +122,11 @@ public final class KeyMutator {
                 return false;
             }
             case Mutation.ReleasePops(var ids, boolean returns) -> {
-                KeptPops.release(keyspace, ids, returns);
+                KeptPops.release(keyspace, ids, returns, work);
                 return false;
             }
-            case Mutation.KeepElements(var id, var taken) -> KeptPops.add(keyspace, id, taken);
+            case Mutation.KeepElements(var id, var taken) ->
+                KeptPops.add(keyspace, id, taken, work);
             case Mutation.CancelMembers(var key, var digests) ->
                 KeptMembers.cancel(keyspace, key, digests);
             case Mutation.Drain(var key) -> {

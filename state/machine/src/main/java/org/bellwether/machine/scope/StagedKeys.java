@@ -196,7 +196,7 @@ final class StagedKeys {
         }
         if (!isChanged) return;
         if (to.catalog().kept().pops() > 0) updateQueues(to);
-        if (kept != null) KeptPops.add(to, kept.id(), kept.taken());
+        if (kept != null) KeptPops.add(to, kept.id(), kept.taken(), work);
         for (var event : events)
             to.notifier().addEvent(event);
         to.advance();
