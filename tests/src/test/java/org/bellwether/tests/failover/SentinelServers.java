@@ -197,8 +197,12 @@ final class SentinelServers implements ReplicatedServers {
 
     @Override
     public void handOver(int leader) {
-        Await.until("a failover to begin", () -> holdsAt(sentinelPorts().getFirst(),
-                sentinel -> sentinel.sentinelFailover(NAME).equals("OK")));
+        // A Sentinel can abort its failover on a busy machine. It refuses another one until then.
+        Await.until("a failover", () -> {
+            if (!leads(leader)) return true;
+            holdsAt(sentinelPorts().getFirst(), it -> it.sentinelFailover(NAME).equals("OK"));
+            return false;
+        });
         demote(leader);
     }
 
