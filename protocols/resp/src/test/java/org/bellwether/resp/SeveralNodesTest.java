@@ -184,6 +184,21 @@ class SeveralNodesTest {
                 .supplyAsync(leader.node.redelivery().stops()::endsQuorum, loops.next()).join());
     }
 
+    @Test
+    void aPipeliningWorkerThatStillPopsAfterAFailureConfirmsItsJobs() throws Exception {
+        pushJob();
+        client.say("RPUSH jobs two three");
+        try (var silent = connect(leader); var busy = connect(leader)) {
+            assertEquals("one", silent.say("LPOP jobs"));
+            leader.loop.execute(leader.node.redelivery()::onRequestDropped);
+            busy.line("BLPOP jobs:empty 0.3").line("LPOP jobs").line("LPOP jobs").read();
+            assertEquals(List.of("two", "three"), List.of(busy.read(), busy.read()));
+            while (!String.valueOf(client.say("INFO stats")).matches("(?s).*confirmed_pops:[23].*"))
+                busy.say("BLPOP jobs:empty 0.1");
+        }
+        assertEquals(List.of("jobs", "one"), client.say("BLPOP jobs 20"));
+    }
+
     private void beginToEndQuorum() throws Exception {
         for (var node : cluster.nodes())
             if (!node.equals(replica)) prepareToStop(node, Duration.ZERO);

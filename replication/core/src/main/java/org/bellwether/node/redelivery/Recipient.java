@@ -22,6 +22,9 @@ public final class Recipient {
     /// @param overlaps whether an earlier pop of the connection has no reply yet
     public void onNextPop(boolean overlaps) {
         pipelines |= overlaps;
+        // Their timer has run out, and a client that still pops has survived the failure.
+        while (pipelines && !sent.isEmpty() && owner.isInDoubt(sent.getFirst()))
+            owner.confirm(sent.getFirst());
         if (!sent.isEmpty() && (!pipelines || owner.isHalfFull())) owner.confirm(sent.getFirst());
     }
 

@@ -111,8 +111,8 @@ public final class Redelivery {
         if (failures.nowNanos() < nextWarningNanos) return;
         nextWarningNanos = failures.nowNanos() + WARNING_NANOS;
         log.warn("a pop has exceeded a limit of redelivery, so a node failure could have lost"
-                + " its jobs ({} since the start). It was too large, or too many are unconfirmed:"
-                + " {} pops with {} bytes", unprotected, kept.pops(), kept.bytes());
+                + " its jobs ({} since the start). It was too large, or too many were unconfirmed;"
+                + " `bell queues` shows the queue without protection", unprotected);
     }
 
     public Recipient newRecipient() {
@@ -141,6 +141,10 @@ public final class Redelivery {
 
     boolean isHalfFull() {
         return known.size() >= Limits.KEPT_POPS_MAX / 2 || kept.bytes() >= keptBytesMax / 2;
+    }
+
+    boolean isInDoubt(PopDelivery pop) {
+        return inDoubt.contains(pop);
     }
 
     void sent(PopDelivery pop) {
