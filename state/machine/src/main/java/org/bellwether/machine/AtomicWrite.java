@@ -53,11 +53,12 @@ final class AtomicWrite implements Draft {
     private final WriteLimits limits;
     private final WriteHost host;
     private final Work work;
-    private final WriteTakes takes;
     private final long bytesBefore;
     private final long stepsBefore;
     private final long rowBytesBefore;
     private final int rowsBefore;
+    /// Null until a command may take from a queue, so that a plain `SET` allocates nothing for it.
+    private @Nullable WriteTakes takes;
     private List<Take> returns = List.of();
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
@@ -75,7 +76,6 @@ final class AtomicWrite implements Draft {
         this.limits = limits;
         this.host = host;
         this.work = work;
-        this.takes = new WriteTakes(execution, work);
         this.bytesBefore = entry.bytes();
         this.stepsBefore = work.steps() + execution.callSteps();
         this.rowBytesBefore = keyspace.changedBytes();
@@ -99,7 +99,15 @@ final class AtomicWrite implements Draft {
 
     /// See [OpenEntry#takes].
     List<Take> takes() {
-        return returns.isEmpty() ? takes.takes() : returns;
+        return takes == null ? returns : takes.takes();
+    }
+
+    private WriteTakes followTakes() {
+        if (takes == null) {
+            takes = new WriteTakes(execution, work);
+            execution.reportTakesTo(takes);
+        }
+        return takes;
     }
 
     private boolean mayGrow(Command command) {
@@ -116,7 +124,7 @@ final class AtomicWrite implements Draft {
                 || command instanceof Command.Program || command instanceof NoteEdit
                 || command instanceof Once;
         execution.setReturnsLongStrings(hasSteps);
-        execution.reportTakesTo(takes);
+        execution.reportTakesTo(null);
         keyspace.limitChanges(rowsBefore + limits.rowsMax(),
                 rowBytesBefore + limits.rowBytesMax());
         try {
@@ -130,7 +138,9 @@ final class AtomicWrite implements Draft {
         return switch (command) {
             case Command.DefinedCall(var call) when call.signature() instanceof PopRelease how ->
                 release(how, PopRelease.idsIn(call));
-            case Command.Plain plain -> change(plain, (_, it) -> takes.perform(it, true));
+            case Command.Plain plain when WriteTakes.mayTake(plain) ->
+                change(plain, (_, it) -> followTakes().perform(it, true));
+            case Command.Plain plain -> change(plain, CommandExecutor::perform);
             case Command.Transaction transaction ->
                 entry.atOneRevision(() -> performAll(transaction));
             case Command.Program(var code) -> entry.atOneRevision(() -> run(runner, code));
@@ -244,10 +254,10 @@ final class AtomicWrite implements Draft {
     private Outcome performStep(Step step) {
         work.add(STEP_STEPS);
         var outcome = switch (step) {
-            case Command.Plain command -> change(command, (_, it) -> takes.perform(it, false));
+            case Command.Plain command -> change(command, (_, it) -> followTakes().perform(it, false));
             case Read.Plain read -> {
                 entry.onStep(read);
-                takes.onRead(read);
+                followTakes().onRead(read);
                 yield execution.answer(read);
             }
         };
@@ -275,7 +285,7 @@ final class AtomicWrite implements Draft {
             if (outcome instanceof Outcome.Applied(Result.Output(var reply), var _))
                 replies.add(reply);
         }
-        takes.finish(null, replies, 0);
+        followTakes().finish(null, replies, 0);
         return applied(new Result.Steps(outcomes));
     }
 
@@ -379,7 +389,7 @@ final class AtomicWrite implements Draft {
     public boolean publish(Bytes channel, Bytes message) {
         return guarded(() -> {
             work.add(MESSAGE_STEPS);
-            takes.onOtherChange();
+            followTakes().onOtherChange();
             return execution.publish(channel, message);
         });
     }
@@ -389,7 +399,7 @@ final class AtomicWrite implements Draft {
         var id = popId == null ? null : PopId.read(new FieldReader(popId.array()));
         // The kept elements name their keys again, which at most doubles the mutations so far.
         long roomBytes = limits.bytesMax() - 2 * (entry.bytes() - bytesBefore);
-        return guarded(() -> takes.finish(id, replies, roomBytes));
+        return guarded(() -> followTakes().finish(id, replies, roomBytes));
     }
 
     @Override

@@ -2,7 +2,6 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -53,7 +52,7 @@ public final class CommandExecutor {
     /// Whether the leader executes the commands, with the limits of version 5.
     private final boolean isRecorded;
     private boolean returnsLongStrings;
-    private Function<Location, Mutation.Direct> deletion = Mutation.Delete::new;
+    private @Nullable WriteTakes takes;
 
     /// Creates an executor that records no mutations, and has the fixed limits of the event loop.
     public CommandExecutor(ChangedKeyspace keyspace, CallTable table, Limits limits,
@@ -89,9 +88,9 @@ public final class CommandExecutor {
     }
 
     /// Lets the following commands report what they take from queues.
-    void reportTakesTo(WriteTakes takes) {
-        calls.reportTakesTo(takes);
-        deletion = takes::beforeDeletion;
+    void reportTakesTo(@Nullable WriteTakes ofWrite) {
+        calls.reportTakesTo(ofWrite);
+        takes = ofWrite;
     }
 
     CallRunner calls() {
@@ -350,7 +349,10 @@ public final class CommandExecutor {
     private boolean change(int database, Command.Single command, @Nullable Versioned current) {
         return keys.apply(switch (command) {
             case Command.Put put -> toMutation(database, put, current);
-            case Command.Delete delete -> deletion.apply(new Location(database, delete.key()));
+            case Command.Delete delete -> {
+                var key = new Location(database, delete.key());
+                yield takes == null ? new Mutation.Delete(key) : takes.beforeDeletion(key);
+            }
         });
     }
 

@@ -80,6 +80,14 @@ final class WriteTakes implements TakeListener {
 
     // The commands.
 
+    /// Whether a command that is a whole write can take elements, or cancel kept ones.
+    static boolean mayTake(Command command) {
+        if (command instanceof Command.InDatabase it) return mayTake(it.command());
+        if (!(command instanceof Command.AnyCall any)) return false;
+        var role = QueueRole.of(any.storeCall().signature().redisName());
+        return role != QueueRole.NONE && role != QueueRole.ADDITION;
+    }
+
     void onRead(Read.Plain read) {
         begin(read instanceof Read.InDatabase(int other, var inner)
                 ? new RequestPart(other, inner)
