@@ -40,7 +40,7 @@ record OptionGroup(String heading, List<OptionSpec> options) {
                 topic(serve, "Network", "listen peer advertise-peer"),
                 topic(serve, "Memory and storage", "memory-limit storage"),
                 topic(serve, "TLS and authentication",
-                        "ca-key-file admin-password-file tls-cert tls-key open-metrics insecure"),
+                        "ca-key-file admin-password-file tls-cert tls-key resp-plain open-metrics insecure"),
                 topic(serve, "Redis clients",
                         "resp advertise-resp resp-reads resp-password-file resp-flush resp-all-masters script-time"),
                 topic(serve, "Redis Sentinel clients", "resp-master-name resp-sentinel"),

@@ -155,6 +155,10 @@ public final class ServeCommand implements Runnable {
             description = "Read the password that Redis clients must send with AUTH from the first line of this file.")
     private @Nullable Path respPasswordFile;
 
+    @Option(names = "--resp-plain",
+            description = "In a secure cluster, also accept Redis clients without TLS. They must still authenticate, but their passwords and data are not encrypted.")
+    private boolean respPlain;
+
     @Option(names = "--resp-flush",
             description = "Allow FLUSHALL and FLUSHDB, which delete every key of the cluster.")
     private boolean respFlush;
@@ -457,6 +461,7 @@ public final class ServeCommand implements Runnable {
             }
             if (respSentinel.address() != null)
                 config = config.withRespSentinel(respSentinel.address(), password);
+            if (respPlain) config = config.withRespPlain();
             config = config.withRespMasters(respMasterName, respAllMasters, respClusterAllMasters);
             return respFlush ? config.withRespFlush() : config;
         } catch (IllegalArgumentException refused) {

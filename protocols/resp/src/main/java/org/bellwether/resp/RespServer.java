@@ -22,6 +22,7 @@ import org.bellwether.resp.cluster.ReplicationView;
 import org.bellwether.resp.cluster.SentinelEvents;
 import org.bellwether.resp.connection.RespBounds;
 import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.connection.RespConfig.Waiver;
 import org.bellwether.resp.connection.RespConnection;
 import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.protocol.AheadParser;
@@ -65,20 +66,21 @@ public final class RespServer implements FrontEnd {
 
     /// Sets the users that can log in on this port. Called before [#bind].
     public void secure(ClusterSecurity security, NodeTls nodeTls) {
-        state.secure(security,
-                channel -> nodeTls.current() != null && TlsDetector.isPlain(channel));
+        state.secure(security, channel -> !state.config().waives(Waiver.TLS)
+                && nodeTls.current() != null && TlsDetector.isPlain(channel));
         tls = nodeTls;
     }
 
     @Override
     public Address bind(Address address, Sockets sockets) throws IOException {
+        var refusal = state.config().waives(Waiver.TLS) ? null : PLAIN_REFUSED;
         var bootstrap = sockets.loops().newBootstrap().channelFactory(sockets.channels())
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         // Idle connections stay open, as in Redis; this finds those whose client is gone.
                         KeepAlive.start(channel);
-                        if (tls != null) TlsDetector.addTo(channel, tls, PLAIN_REFUSED);
+                        if (tls != null) TlsDetector.addTo(channel, tls, refusal);
                         sockets.loops().addConnection(channel,
                                 () -> new AheadParser(state.requestLimits(true)),
                                 () -> new RespConnection(state));

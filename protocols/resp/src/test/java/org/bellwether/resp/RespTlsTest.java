@@ -18,6 +18,7 @@ import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.resp.connection.RespBounds;
 import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.connection.RespConfig.Waiver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +104,25 @@ class RespTlsTest {
                 late.assertEnded();
             }
             node.renewCertificate(REQUIRED);
+        }
+    }
+
+    @Test
+    void portThatWaivesTlsServesBothKindsOfClientsAfterALogin() throws Exception {
+        node.close();
+        node = new FakeNode(RespConfig.DEFAULT.waiving(Waiver.TLS), FakeNode.BOUNDS);
+        node.set(REQUIRED.withRequired(false));
+        node.renewCertificate(REQUIRED.withRequired(false));
+        try (var early = UsersTest.connect(node, "admin")) {
+            node.set(REQUIRED);
+            node.renewCertificate(REQUIRED);
+            assertEquals("+OK", early.say("SET k v"));
+        }
+        try (var plain = node.connect(); var encrypted = logIn(socket())) {
+            assertEquals("-NOAUTH Authentication required.", plain.say("GET k"));
+            assertEquals("+OK", plain.say("AUTH admin pw"));
+            assertEquals("v", plain.say("GET k"));
+            assertEquals("v", encrypted.say("GET k"));
         }
     }
 

@@ -19,6 +19,7 @@ import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.resp.connection.RespConfig;
 import org.bellwether.resp.connection.RespConfig.Roles;
+import org.bellwether.resp.connection.RespConfig.Waiver;
 import org.bellwether.server.config.Endpoints.RespEndpoint;
 import org.bellwether.storage.rocksdb.RocksConfig;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +142,11 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
     /// Allows Redis clients to remove all keys at once.
     public ServerConfig withRespFlush() {
         return with(endpoints.withRespConfigs(RespConfig::withFlush));
+    }
+
+    /// Lets the Redis ports of a secure cluster accept connections without TLS.
+    public ServerConfig withRespPlain() {
+        return with(endpoints.withRespConfigs(config -> config.waiving(Waiver.TLS)));
     }
 
     /// Sets what Redis clients are told about the leader and the followers.

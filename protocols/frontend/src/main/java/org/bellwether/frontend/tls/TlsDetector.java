@@ -25,10 +25,11 @@ public final class TlsDetector extends ByteToMessageDecoder {
     private final NodeTls tls;
     /// Null for the connections of other nodes.
     private final @Nullable TlsProfile profile;
-    private final byte[] refusal;
+    /// Null if the port always accepts plain connections.
+    private final byte @Nullable [] refusal;
     private boolean isRefused;
 
-    private TlsDetector(NodeTls tls, @Nullable TlsProfile profile, byte[] refusal) {
+    private TlsDetector(NodeTls tls, @Nullable TlsProfile profile, byte @Nullable [] refusal) {
         this.tls = tls;
         this.profile = profile;
         this.refusal = refusal;
@@ -36,9 +37,9 @@ public final class TlsDetector extends ByteToMessageDecoder {
 
     /// Called for each new connection of a client, before any other handler is added.
     ///
-    /// @param refusal what a plain connection is sent if the cluster requires TLS
-    public static void addTo(Channel accepted, NodeTls tls, byte[] refusal) {
-        addTo(accepted, tls, TlsProfile.PLAIN, refusal);
+    /// @param refusal what a plain connection is sent if the cluster requires TLS; null to accept it
+    public static void addTo(Channel accepted, NodeTls tls, byte @Nullable [] refusal) {
+        accepted.pipeline().addLast(new TlsDetector(tls, TlsProfile.PLAIN, refusal));
     }
 
     public static void addTo(Channel accepted, NodeTls tls, TlsProfile profile, byte[] refusal) {
@@ -73,7 +74,7 @@ public final class TlsDetector extends ByteToMessageDecoder {
                 : handler(context, current);
         if (handler != null) {
             context.pipeline().replace(this, null, handler);
-        } else if (current == null || !current.isRequired()) {
+        } else if (refusal == null || current == null || !current.isRequired()) {
             context.pipeline().remove(this);
         } else {
             in.skipBytes(in.readableBytes());

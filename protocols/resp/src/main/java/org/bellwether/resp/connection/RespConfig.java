@@ -1,5 +1,7 @@
 package org.bellwether.resp.connection;
 
+import java.util.EnumSet;
+import java.util.Set;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.security.PortPassword;
@@ -13,29 +15,46 @@ import org.jspecify.annotations.Nullable;
 ///                 clients are forwarded to it
 /// @param flushes  whether clients may delete all keys at once
 /// @param roles    how the port describes the leader and the followers to its clients
+/// @param waivers  what the port does not demand of its clients
 public record RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster,
-        boolean flushes, Roles roles) {
+        boolean flushes, Roles roles, Set<Waiver> waivers) {
     /// The version that clients and scripts see when they check for features.
     public static final String REDIS_VERSION = "7.4.0";
     public static final RespConfig DEFAULT = new RespConfig(Consistency.LINEARIZABLE, null, false);
 
     /// Refuses `FLUSHALL` and `FLUSHDB`.
     public RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster) {
-        this(reads, password, cluster, false, Roles.DEFAULT);
+        this(reads, password, cluster, false, Roles.DEFAULT, Set.of());
     }
 
     public RespConfig withFlush() {
-        return new RespConfig(reads, password, cluster, true, roles);
+        return new RespConfig(reads, password, cluster, true, roles, waivers);
     }
 
     public RespConfig withRoles(Roles newRoles) {
-        return new RespConfig(reads, password, cluster, flushes, newRoles);
+        return new RespConfig(reads, password, cluster, flushes, newRoles, waivers);
+    }
+
+    public RespConfig waiving(Waiver added) {
+        var all = EnumSet.of(added);
+        all.addAll(waivers);
+        return new RespConfig(reads, password, cluster, flushes, roles, Set.copyOf(all));
+    }
+
+    public boolean waives(Waiver waiver) {
+        return waivers.contains(waiver);
     }
 
     /// Returns what clients see as the mode of this server.
     public String mode() {
         if (roles.sentinel()) return "sentinel";
         return cluster ? "cluster" : "standalone";
+    }
+
+    /// A requirement that the operator has lifted for clients that cannot meet it.
+    public enum Waiver {
+        /// Clients of a secure cluster may connect without TLS. They still authenticate.
+        TLS
     }
 
     /// How the port describes the leader and the followers to its clients.

@@ -121,7 +121,7 @@ public final class RespPortState {
 
     /// Sets the users that can log in. Without this call, only the password of the port protects it.
     ///
-    /// @param hasDeclinedTls whether a connection is known to be without TLS, although the port offers it
+    /// @param hasDeclinedTls whether a connection is known to be without TLS, although the port expects it
     public void secure(ClusterSecurity clusterSecurity, Predicate<Channel> hasDeclinedTls) {
         security = clusterSecurity;
         this.hasDeclinedTls = hasDeclinedTls;
