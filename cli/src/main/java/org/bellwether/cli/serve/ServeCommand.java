@@ -143,6 +143,10 @@ public final class ServeCommand implements Runnable {
             description = "Listening address that identifies itself as a Redis Sentinel, or none (the default). Only clients that check this need it; the others can use --resp as their Sentinel.")
     private RespAddress respSentinel = RespAddress.NONE;
 
+    @Option(names = "--open-sentinel",
+            description = "Tell Sentinel clients the addresses of the nodes without authentication, on --resp and --resp-sentinel.")
+    private boolean openSentinel;
+
     @Option(names = "--resp-reads", paramLabel = "LEVEL", converter = RespReads.class,
             description = "Default read consistency for Redis clients: linearizable (the default), lease (faster on the leader after `bell lease on`), or local (no quorum needed, possibly stale).")
     private Consistency respReads = Consistency.LINEARIZABLE;
@@ -461,6 +465,7 @@ public final class ServeCommand implements Runnable {
             }
             if (respSentinel.address() != null)
                 config = config.withRespSentinel(respSentinel.address(), password);
+            if (openSentinel) config = config.withOpenSentinel();
             if (respPlain) config = config.withRespPlain();
             config = config.withRespMasters(respMasterName, respAllMasters, respClusterAllMasters);
             return respFlush ? config.withRespFlush() : config;

@@ -149,6 +149,13 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
         return with(endpoints.withRespConfigs(config -> config.waiving(Waiver.TLS)));
     }
 
+    /// Lets Sentinel clients ask for addresses without authentication. That includes the main port,
+    /// because `SENTINEL SENTINELS` sends them there.
+    public ServerConfig withOpenSentinel() {
+        return with(endpoints.withRespConfigs(
+                config -> config.cluster() ? config : config.waiving(Waiver.SENTINEL_LOGIN)));
+    }
+
     /// Sets what Redis clients are told about the leader and the followers.
     ///
     /// @param masterName by which clients of Sentinel find the leader

@@ -90,7 +90,7 @@ public final class SentinelCommands {
     }
 
     private static void masterAddress(Session session, Arguments arguments, ReplyWriter out) {
-        session.server().addMasterName(masterName(arguments));
+        session.server().addMasterName(masterName(arguments), session);
         var nodes = ReplicationView.asSeenBy(session.server());
         var address = nodes.addressOrNull(nodes.master());
         if (address == null) {
@@ -104,7 +104,7 @@ public final class SentinelCommands {
 
     private static void master(Session session, Arguments arguments, ReplyWriter out) {
         var name = masterName(arguments);
-        session.server().addMasterName(name);
+        session.server().addMasterName(name, session);
         write(master(ReplicationView.asSeenBy(session.server()), name), out);
     }
 

@@ -76,7 +76,7 @@ public final class SentinelEvents {
     private void publish(String channel, String text, boolean nameFirst) {
         for (var name : server.masterNames()) {
             var message = nameFirst ? name + " " + text : text.replace("%s", name);
-            server.channels().published(bytes(channel), bytes(message));
+            server.channels().announce(bytes(channel), bytes(message));
         }
     }
 

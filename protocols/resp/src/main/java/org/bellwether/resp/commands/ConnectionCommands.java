@@ -19,6 +19,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.cluster.ReplicationView;
 import org.bellwether.resp.connection.CommandContext;
 import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.connection.RespConfig.Waiver;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
@@ -161,7 +162,8 @@ final class ConnectionCommands {
         }
 
         void answer(Session session, ReplyWriter out) {
-            if (!session.isAuthenticated()) {
+            if (!session.isAuthenticated()
+                    && !session.server().config().waives(Waiver.SENTINEL_LOGIN)) {
                 out.error("NOAUTH HELLO must be called with the client already authenticated,"
                         + " otherwise the HELLO <proto> AUTH <user> <pass> option can be used to"
                         + " authenticate the client and select the RESP protocol version at the"

@@ -93,6 +93,7 @@ final class InfoCommand {
 
     /// Counts the keys by a local read.
     private static String forClient(Session session, List<String> sections, NodeScripts scripts) {
+        if (!session.isAuthenticated()) return versionAndMode(sections, session.mode());
         var server = session.server();
         var keyCounts = new long[sections.contains("keyspace") ? Limits.DATABASES : 0];
         for (int i = 0; i < keyCounts.length; i++) {
@@ -120,11 +121,15 @@ final class InfoCommand {
             if (port != null)
                 return new InfoCommand(port, scripts, mode, keyCounts, script.access())
                         .text(sections);
-            return sections.contains("server")
-                    ? "# Server\r\nredis_version:%s\r\nredis_mode:%s\r\n"
-                            .formatted(RespConfig.REDIS_VERSION, mode)
-                    : "";
+            return versionAndMode(sections, mode);
         });
+    }
+
+    private static String versionAndMode(List<String> sections, String mode) {
+        return sections.contains("server")
+                ? "# Server\r\nredis_version:%s\r\nredis_mode:%s\r\n"
+                        .formatted(RespConfig.REDIS_VERSION, mode)
+                : "";
     }
 
     private static List<String> sections(Arguments arguments) {

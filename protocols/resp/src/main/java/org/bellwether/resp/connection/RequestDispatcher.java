@@ -39,7 +39,7 @@ final class RequestDispatcher {
         server.counters().commands++;
         // An invalid request gets its own error in every state of the connection.
         var command = request.command();
-        if (!session.isAuthenticated() && command != null && !command.is(CommandFlag.NO_AUTH)) {
+        if (command != null && !session.admit(command, request.arguments())) {
             refuse(request, "NOAUTH Authentication required.");
             return;
         }

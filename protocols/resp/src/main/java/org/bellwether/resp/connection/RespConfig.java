@@ -54,7 +54,9 @@ public record RespConfig(Consistency reads, @Nullable PortPassword password, boo
     /// A requirement that the operator has lifted for clients that cannot meet it.
     public enum Waiver {
         /// Clients of a secure cluster may connect without TLS. They still authenticate.
-        TLS
+        TLS,
+        /// Sentinel clients may ask for addresses without authentication.
+        SENTINEL_LOGIN
     }
 
     /// How the port describes the leader and the followers to its clients.

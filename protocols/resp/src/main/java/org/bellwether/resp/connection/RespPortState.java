@@ -414,7 +414,9 @@ public final class RespPortState {
         return masterNames;
     }
 
-    public void addMasterName(String name) {
-        if (masterNames.size() < Limits.RESP_MASTER_NAMES_MAX) masterNames.add(name);
+    /// Half of the names are reserved for authenticated clients.
+    public void addMasterName(String name, Session client) {
+        int namesMax = Limits.RESP_MASTER_NAMES_MAX / (client.isAuthenticated() ? 1 : 2);
+        if (masterNames.size() < namesMax) masterNames.add(name);
     }
 }

@@ -17,9 +17,13 @@ import org.bellwether.frontend.security.ClusterSecurity.Answer;
 import org.bellwether.frontend.security.Login;
 import org.bellwether.frontend.security.User;
 import org.bellwether.frontend.security.UserStore;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.resp.connection.RespConfig.Waiver;
 import org.bellwether.resp.pubsub.Subscriptions;
 import org.bellwether.resp.pubsub.Tracking;
+import org.bellwether.resp.rights.OpenSentinel;
 import org.jspecify.annotations.Nullable;
 
 /// A client's settings on its connection, and the revisions that it has seen.
@@ -55,6 +59,8 @@ public final class Session implements CommandContext {
     /// The rights of the login. Each request reads them, so they are kept here.
     private Access access;
     private long strangerSinceNanos = openedNanos;
+    /// Whether the client has sent a request of [OpenSentinel], and so may stay without a login.
+    private boolean usesOpenSentinel;
     /// Set by `READONLY`.
     private boolean readOnly;
     /// Set by `CLIENT READS`; null for the default.
@@ -207,6 +213,16 @@ public final class Session implements CommandContext {
         return login != Login.NONE;
     }
 
+    /// Whether the command may run without a further login. The permissions are checked later.
+    boolean admit(ServedCommand command, Arguments arguments) {
+        if (isAuthenticated() || command.is(CommandFlag.NO_AUTH)) return true;
+        // A transaction stays open when its user is removed.
+        boolean isOpen = server.config().waives(Waiver.SENTINEL_LOGIN) && !multi.isOpen()
+                && OpenSentinel.allows(command.name(), arguments, mode());
+        usesOpenSentinel |= isOpen;
+        return isOpen;
+    }
+
     public Login login() {
         return login;
     }
@@ -232,9 +248,9 @@ public final class Session implements CommandContext {
         return login.user().isEmpty() ? User.DEFAULT : login.user();
     }
 
-    /// For how long the client has been connected without authentication; 0 if it is authenticated.
+    /// For how long the client has been expected to authenticate; 0 if it has, or need not.
     long unauthenticatedNanos(long nowNanos) {
-        return isAuthenticated() ? 0 : nowNanos - strangerSinceNanos;
+        return isAuthenticated() || usesOpenSentinel ? 0 : nowNanos - strangerSinceNanos;
     }
 
     /// Checks a password, and logs the client in if it is right.

@@ -51,6 +51,11 @@ public final class Channels implements Messages.Listener {
         ///
         /// @param isLoss false if a message from the log is withheld, because it may be a repeat
         default void onGap(boolean isLoss) {}
+
+        /// If false, the subscriber gets only [Sentinel events][Channels#announce].
+        default boolean isAuthenticated() {
+            return true;
+        }
     }
 
     /// @param isBehindLog see [Messages#isBehindLog]
@@ -131,15 +136,24 @@ public final class Channels implements Messages.Listener {
 
     @Override
     public void published(Bytes channel, Bytes message) {
+        deliverTo(Subscriber::isAuthenticated, channel, message);
+    }
+
+    /// Delivers an event that this node publishes as a Sentinel.
+    public void announce(Bytes channel, Bytes event) {
+        deliverTo(_ -> true, channel, event);
+    }
+
+    private void deliverTo(Predicate<Subscriber> isRecipient, Bytes channel, Bytes message) {
         // The copies are needed because a delivery can close a connection and end its subscriptions.
         var subscribers = channels.get(channel);
         if (subscribers != null) {
             for (var each : List.copyOf(subscribers.all))
-                deliver(each, null, channel, message);
+                if (isRecipient.test(each)) deliver(each, null, channel, message);
         }
         for (var pattern : matching(channel)) {
             for (var each : List.copyOf(pattern.all))
-                deliver(each, pattern.name, channel, message);
+                if (isRecipient.test(each)) deliver(each, pattern.name, channel, message);
         }
     }
 

@@ -248,7 +248,12 @@ public final class Subscriptions implements Channels.Subscriber {
     /// The events of Sentinel come from this node, and its clients need them most during a failure.
     @Override
     public void onGap(boolean isLoss) {
-        if (!channels.contains(SWITCH_MASTER)) connection.closeAtGap(isLoss);
+        if (isAuthenticated() && !channels.contains(SWITCH_MASTER)) connection.closeAtGap(isLoss);
+    }
+
+    @Override
+    public boolean isAuthenticated() {
+        return !connection.login().isStranger();
     }
 
     @Override
