@@ -186,8 +186,13 @@ public final class Server implements AutoCloseable {
         Supplier<List<String>> returned = () -> transport.returnedNodes()
                 .warnings(System.nanoTime());
         this.clusterFile = new ClusterFileWatch(store, security, loop, config.dir());
+        var unprotected = isSecure(folder)
+                ? null
+                : UnprotectedPorts.warning(folder, config.endpoints());
+        if (unprotected != null) log.warn("{}", unprotected);
         http.reportWarnings(() -> {
             var warnings = new ArrayList<>(returned.get());
+            if (unprotected != null && !security.requiresLogin()) warnings.add(unprotected);
             if (clusterFile.isOutOfSync()) {
                 warnings.add("the cluster file of " + store.node().self().name()
                         + " is not in effect; its log says why");
