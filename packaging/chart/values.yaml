@@ -33,6 +33,11 @@ existingSecret: ""
 users:
   admin: {admin: true}
   # app: {prefix: ["app:"]}
+  # For Redis clients that send a password without a user name:
+  # default: {prefix: [""]}
+
+# Creates the cluster with the settings that Redis applications expect (`--drop-in`). It changes no existing or restored cluster.
+dropIn: false
 
 # The names and values of `bell config`, such as {redeliver-all: "yes"}.
 settings: {}
@@ -53,6 +58,10 @@ forceRollout: false
 options:
   # A stopping pod serves for this time, while Kubernetes takes it out of the Service.
   drain: 10s
+  # Accepts Redis clients without TLS. They still need a password.
+  # resp-plain: true
+  # Tells Sentinel clients the addresses of the pods without a password.
+  # open-sentinel: true
 
 # Ports beside 6401 (Redis and Sentinel) and 7401 (HTTP). 0 closes one.
 ports:

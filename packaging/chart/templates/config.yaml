@@ -7,6 +7,9 @@ metadata:
 data:
   bootstrap.conf: |
     bootstrap = true
+    {{- if .Values.dropIn }}
+    drop-in = true
+    {{- end }}
     {{- if not .Values.plainManifest }}
     join = {{ include "bellwether.join" . }}
     {{- end }}

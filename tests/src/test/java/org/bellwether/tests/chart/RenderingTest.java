@@ -105,6 +105,14 @@ class RenderingTest {
                 HOST.run(TEMPLATE + "-f - <<< 'settings: {%s: %s}'".formatted(setting, word)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"dropIn, drop-in = true", "options.resp-plain, BELLWETHER_RESP_PLAIN",
+            "options.open-sentinel, BELLWETHER_OPEN_SENTINEL"})
+    void optionsForRedisApplicationsAreOffByDefault(String value, String rendered) {
+        assertFalse(HOST.run(TEMPLATE).contains(rendered));
+        assertContains(rendered, HOST.run(TEMPLATE + "--set " + value + "=true"));
+    }
+
     @Test
     void aUserCanHaveASecondPassword() {
         assertContains("""
