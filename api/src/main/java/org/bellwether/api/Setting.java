@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 public enum Setting {
     /// Maximum number of entries in each node's `ACL LOG`.
     ACLLOG_MAX_LEN("128", text -> number(text, 0, 10_000)),
+    /// Whether a user with access to all keys may run `CONFIG GET` and
+    /// `CONFIG SET notify-keyspace-events`: `yes` or `no`.
+    ALLOW_APP_CONFIG("no", Setting::yesOrNo),
+    /// Whether a user with write access to all keys may run `FLUSHDB`: `yes` or `no`. A node with
+    /// `--resp-flush` always allows it.
+    ALLOW_FLUSHDB("no", Setting::yesOrNo),
     /// Whether changes are recorded for watches and for reads at past revisions: `on`, `off`, or
     /// `auto` to record only the keys that a request needs.
     HISTORY("auto", text -> oneOf(List.of("auto", "on", "off"), text)),
@@ -44,7 +50,7 @@ public enum Setting {
     /// replicas: one of [#RDB_FORMATS].
     RDB_FORMAT("redis-7.0", Setting::rdbFormat),
     /// Whether the jobs of all queues are redelivered if a node fails: `yes` or `no`.
-    REDELIVER_ALL("no", text -> oneOf(List.of("yes", "no"), text)),
+    REDELIVER_ALL("no", Setting::yesOrNo),
     /// Key prefixes that never get redelivery, separated by spaces. They override `redeliver-all`
     /// and `redeliver-prefixes`.
     REDELIVER_EXCLUDE("", PrefixList::normalize),
@@ -146,6 +152,10 @@ public enum Setting {
             if (bytes.bitLength() < Long.SIZE) return bytes.toString();
         }
         throw new IllegalArgumentException("argument must be a memory value");
+    }
+
+    private static String yesOrNo(String text) {
+        return oneOf(List.of("yes", "no"), text);
     }
 
     private static String policy(String text) {

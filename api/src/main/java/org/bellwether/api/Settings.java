@@ -37,6 +37,11 @@ public record Settings(SortedMap<String, String> values) {
         return Long.parseLong(get(setting));
     }
 
+    /// Whether a setting has the value `yes`.
+    public boolean isOn(Setting setting) {
+        return get(setting).equals("yes");
+    }
+
     /// Returns the value of a setting that is a list.
     public List<String> list(Setting setting) {
         return Setting.words(get(setting)).stream().distinct().toList();

@@ -34,7 +34,7 @@ record OptionGroup(String heading, List<OptionSpec> options) {
     private static List<OptionGroup> ofServe(CommandSpec serve) {
         return List.of(
                 topic(serve, "Node", "config dir name drain"),
-                topic(serve, "Creating or joining a cluster", "new join token-file voters"),
+                topic(serve, "Creating or joining a cluster", "new drop-in join token-file voters"),
                 topic(serve, "Unattended start",
                         "bootstrap cluster-file restore-from restore-at restore-cluster restore-key-file"),
                 topic(serve, "Network", "listen peer advertise-peer"),

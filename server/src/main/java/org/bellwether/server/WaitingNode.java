@@ -63,7 +63,8 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
         /// Called on a thread of its own, and never twice at the same time.
         ///
         /// @param password of the first administrator; null for the node's own choice
-        InitResult found(@Nullable String password);
+        /// @param isDropIn whether `bell init` has the option `--drop-in`
+        InitResult found(@Nullable String password, boolean isDropIn);
     }
 
     /// @param outcome   [Outcome.Applied], or the reason why there is no new cluster
@@ -144,7 +145,8 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     }
 
     @Override
-    public void found(@Nullable String password, BiConsumer<Outcome, @Nullable String> done) {
+    public void found(@Nullable String password, boolean isDropIn,
+            BiConsumer<Outcome, @Nullable String> done) {
         if (!state.beginCreating()) {
             done.accept(new Outcome.Refused(
                     new Refusal.Conflict("the node is creating or joining a cluster already")),
@@ -155,7 +157,7 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
             var attempt = new InitResult(new Outcome.Overloaded(Busy.NOT_READY, "the node failed"),
                     null);
             try {
-                attempt = first.found(password);
+                attempt = first.found(password, isDropIn);
             } finally {
                 var result = attempt;
                 loop.execute(() -> {

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import org.bellwether.api.Consistency;
 import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.cli.options.ArchiveOptions;
+import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.options.RespReads;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.options.Voters;
@@ -71,6 +72,9 @@ public final class DevCommand implements Runnable {
     @Option(names = "--resp-reads", paramLabel = "LEVEL", converter = RespReads.class,
             description = "Read consistency for Redis clients: linearizable (the default), lease (faster on the leader after `bell lease on`), or local (no quorum needed, possibly stale).")
     private @Nullable Consistency respReads;
+
+    @Mixin
+    private DropInOption dropIn = new DropInOption();
 
     @Mixin
     private ArchiveOptions archive = new ArchiveOptions();
@@ -165,7 +169,7 @@ public final class DevCommand implements Runnable {
             refuseTakenPorts(wanted);
             if (point == null) {
                 if (fresh) folder.empty();
-                folder.createCluster(wanted, voters);
+                folder.createCluster(wanted, voters, dropIn.settings());
             } else {
                 restore(folder, wanted, point);
             }

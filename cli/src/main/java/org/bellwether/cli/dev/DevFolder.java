@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.RespAddresses;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
 import org.bellwether.cli.options.RespReads;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.terminal.Exit;
@@ -272,20 +274,21 @@ public final class DevFolder implements AutoCloseable {
 
     /// Creates a cluster with the default number of voters.
     void createCluster(DevLayout layout) throws StartException {
-        createCluster(layout, null);
+        createCluster(layout, null, Settings.DEFAULT);
     }
 
     /// Creates a cluster: writes the same bootstrap record to every node's folder.
     ///
     /// @param voters target number of voters; null for the default
-    void createCluster(DevLayout layout, @Nullable Integer voters) throws StartException {
+    void createCluster(DevLayout layout, @Nullable Integer voters, Settings settings)
+            throws StartException {
         var founders = layout.numbers().stream()
                 .map(i -> new Founder(DevLayout.folder(dir, i), DevLayout.name(i), layout.http(i),
                         layout.peer(i), new RespAddresses(layout.resp(i), layout.respCluster(i))))
                 .toList();
-        createLayout(layout, voters == null
-                ? Bootstrap.createCluster(founders)
-                : Bootstrap.createCluster(founders, voters));
+        int target = voters == null ? Math.max(Bootstrap.VOTERS_TARGET, founders.size()) : voters;
+        createLayout(layout,
+                Bootstrap.createCluster(founders, target, SecurityRecord.NONE, settings));
     }
 
     /// Saves the layout of a new cluster whose nodes have their folders.

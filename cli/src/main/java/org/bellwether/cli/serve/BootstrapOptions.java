@@ -1,10 +1,13 @@
 package org.bellwether.cli.serve;
 
 import java.nio.file.Path;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.cli.options.ArchiveOptions;
+import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.Server;
@@ -85,6 +88,17 @@ final class BootstrapOptions {
         } catch (IllegalArgumentException invalid) {
             throw new Failure(Exit.USAGE, String.valueOf(invalid.getMessage()));
         }
+    }
+
+    /// Returns the settings of a new, empty cluster. `--drop-in` turns none on that the cluster
+    /// file turns off.
+    Settings firstSettings(boolean isDropIn) {
+        if (!isDropIn) return Settings.DEFAULT;
+        var values = new TreeMap<>(DropInOption.SETTINGS.values());
+        declaration().settings().forEach((setting, value) -> {
+            if (value.equals(setting.defaultValue())) values.remove(setting.word());
+        });
+        return new Settings(values);
     }
 
     void watchClusterFile(Server server) {

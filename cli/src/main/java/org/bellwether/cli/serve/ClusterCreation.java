@@ -11,6 +11,7 @@ import java.util.Objects;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Limits;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.store.ArchiveLocation;
@@ -54,6 +55,7 @@ final class ClusterCreation {
     private final DeclaredPasswords passwords;
     private final RestorePoint.@Nullable Wish restore;
     private final int voters;
+    private final Settings firstSettings;
     private @Nullable String password;
     private @Nullable String generated;
 
@@ -66,6 +68,7 @@ final class ClusterCreation {
         this.passwords = node.options().passwords();
         this.restore = node.options().restore();
         this.voters = Objects.requireNonNullElse(declared.voters(), node.voters());
+        this.firstSettings = node.options().firstSettings(node.isDropIn());
     }
 
     /// Refuses to hide the loss of a cluster behind an empty one, or behind an older backup.
@@ -104,7 +107,7 @@ final class ClusterCreation {
                 var first = new Founder(config.dir(), name, addresses.http(), addresses.peer(),
                         addresses.resp());
                 log.info("created cluster {}", Bootstrap.createCluster(List.of(first), voters,
-                        security(SecurityRecord.NONE)));
+                        security(SecurityRecord.NONE), firstSettings));
             }
         } catch (StartException failed) {
             throw new Failure(Exit.UNAVAILABLE, FailureReason.of(failed));

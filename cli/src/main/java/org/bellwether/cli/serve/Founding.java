@@ -38,7 +38,7 @@ record Founding(NewNode node, UUID id) implements WaitingNode.FirstNode {
     }
 
     @Override
-    public InitResult found(@Nullable String password) {
+    public InitResult found(@Nullable String password, boolean isDropIn) {
         if (node.options().restore() != null)
             return conflict("this node has --restore-from, so it creates no empty cluster");
         var listed = new ListedNodes(node.contacts());
@@ -47,7 +47,8 @@ record Founding(NewNode node, UUID id) implements WaitingNode.FirstNode {
             if (refusal != null) return refusal;
         }
         try {
-            var generated = new ClusterCreation(node).create(password);
+            var generated = new ClusterCreation(isDropIn ? node.withDropIn() : node)
+                    .create(password);
             return new InitResult(new Outcome.Applied(Result.Done.DONE, Revision.NONE), generated);
         } catch (Failure failed) {
             return unavailable(String.valueOf(failed.getMessage()));

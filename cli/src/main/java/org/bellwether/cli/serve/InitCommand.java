@@ -6,6 +6,7 @@ import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -26,6 +27,9 @@ public final class InitCommand implements Runnable {
     private @Nullable Path passwordFile;
 
     @Mixin
+    private DropInOption dropIn = new DropInOption();
+
+    @Mixin
     private NodeOptions nodes = new NodeOptions();
 
     @Override
@@ -41,9 +45,10 @@ public final class InitCommand implements Runnable {
     }
 
     private void init() {
+        var target = dropIn.isGiven() ? PATH + "?drop_in" : PATH;
         var answer = nodes.client().ask(passwordFile == null
-                ? Call.of("POST", PATH)
-                : Call.json("POST", PATH,
+                ? Call.of("POST", target)
+                : Call.json("POST", target,
                         Map.of("password", PasswordFile.newPassword(passwordFile))));
         var password = NodeJson.text(NodeJson.object(answer), "password");
         System.out.println(answer.header(NodeClient.NODE) + " (" + answer.node()

@@ -9,14 +9,19 @@ import org.bellwether.server.config.ServerConfig;
 /// @param config with both addresses
 /// @param name   empty to let the cluster choose one
 /// @param voters of a cluster that this node creates, unless the cluster file sets them
+/// @param isDropIn whether such a cluster gets the settings of `--drop-in`
 record NewNode(ServerConfig config, String name, Contacts contacts, BootstrapOptions options,
-        int voters) {
+        int voters, boolean isDropIn) {
     NewNode {
         if (contacts.isSecure()) config = config.withAnyAddress();
         if (options.isEnabled() && contacts.isInvited()) {
             throw new Failure(Exit.USAGE,
                     "--bootstrap needs --ca-key-file in place of a join token");
         }
+    }
+
+    NewNode withDropIn() {
+        return new NewNode(config, name, contacts, options, voters, true);
     }
 
     /// Returns its name in a cluster that it creates.

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.bellwether.api.Settings;
 import org.bellwether.cli.client.Credentials;
 import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.options.NodeUrl;
@@ -135,14 +136,16 @@ public final class SecurityOptions {
     /// Creates a secure cluster of one node.
     ///
     /// @return what its administrator must know
-    String createCluster(ServerConfig config, String name, int voters) throws StartException {
+    String createCluster(ServerConfig config, String name, int voters, Settings settings)
+            throws StartException {
         var allowed = config.withAnyAddress();
         var http = allowed.newNodeAddresses().http();
         var chosen = secrets.adminPassword();
         var password = chosen == null ? Secrets.random() : chosen;
         var created = InitialSecurity.create(secrets.authority(), password, true,
                 System.currentTimeMillis());
-        Bootstrap.createSingleNodeCluster(allowed, name, voters, created.settings());
+        Bootstrap.createCluster(List.of(Bootstrap.firstNode(allowed, name)), voters,
+                created.settings(), settings);
         return """
                 created a secure cluster. Its secrets are shown only once:
                   %s

@@ -14,12 +14,14 @@ import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.Limits;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.RemovedException;
+import org.bellwether.api.SecurityRecord;
 import org.bellwether.cli.login.LocalNodes;
 import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.AdvertiseOptions;
 import org.bellwether.cli.options.DataFolders;
 import org.bellwether.cli.options.DeadAfter;
+import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.options.Durations;
 import org.bellwether.cli.options.Listeners;
 import org.bellwether.cli.options.NodeUrl;
@@ -75,6 +77,9 @@ public final class ServeCommand implements Runnable {
 
     @Mixin
     private BootstrapOptions bootstrap = new BootstrapOptions();
+
+    @Mixin
+    private DropInOption dropIn = new DropInOption();
 
     @Option(names = "--name", paramLabel = "NAME",
             description = "Short name of a new node (default: n1, or the next free name).")
@@ -312,7 +317,8 @@ public final class ServeCommand implements Runnable {
                 .add("--resp", resp.address()).add("--resp-cluster", respCluster.address())
                 .add("--resp-sentinel", respSentinel.address()).add("--etcd", etcdAddress);
         if (contacts != null) {
-            new Joining(new NewNode(config, name, contacts, bootstrap, votersTarget()), log).join();
+            new Joining(new NewNode(config, name, contacts, bootstrap, votersTarget(),
+                    dropIn.isGiven()), log).join();
         } else if (isNew) {
             createCluster(config);
         }
@@ -409,10 +415,12 @@ public final class ServeCommand implements Runnable {
     private void createCluster(ServerConfig config) throws StartException {
         var node = name.isEmpty() ? "n1" : name;
         int target = votersTarget();
+        var settings = bootstrap.firstSettings(dropIn.isGiven());
         if (security.createsSecureCluster()) {
-            System.out.println(security.createCluster(config, node, target));
+            System.out.println(security.createCluster(config, node, target, settings));
         } else {
-            Bootstrap.createSingleNodeCluster(config, node, target);
+            Bootstrap.createCluster(List.of(Bootstrap.firstNode(config, node)), target,
+                    SecurityRecord.NONE, settings);
         }
     }
 

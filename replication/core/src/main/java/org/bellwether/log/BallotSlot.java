@@ -3,6 +3,7 @@ package org.bellwether.log;
 import java.nio.ByteBuffer;
 import org.bellwether.api.NodeId;
 import org.bellwether.raft.Ballot;
+import org.bellwether.raft.Position;
 import org.jspecify.annotations.Nullable;
 
 /// One copy of the content of the ballot file; see `docs/formats.md`.
@@ -31,8 +32,9 @@ record BallotSlot(Identity identity, long sequence, Ballot ballot, long syncedOf
         static final PendingTruncation NONE = new PendingTruncation(0, 0);
     }
 
-    static BallotSlot initial(Identity identity, long syncedOffset) {
-        return new BallotSlot(identity, 1, Ballot.INITIAL, syncedOffset, 0, PendingTruncation.NONE);
+    static BallotSlot initial(Identity identity, long syncedOffset, Position committed) {
+        return new BallotSlot(identity, 1, new Ballot(committed.term(), null), syncedOffset,
+                committed.index(), PendingTruncation.NONE);
     }
 
     /// The slot that replaces this one.

@@ -26,8 +26,9 @@ final class NewLog {
         return hasLog || (names.contains(BallotFile.NAME) && !names.contains(NEW_LOG));
     }
 
-    static void create(Disk disk, LogConfig config, Identity identity, Entry bootstrap)
+    static void create(Disk disk, LogConfig config, Identity identity, List<Entry> entries)
             throws IOException {
+        var bootstrap = entries.getFirst();
         if (!bootstrap.position().equals(new Position(0, 1)))
             throw new IllegalArgumentException("not a bootstrap entry: " + bootstrap);
         if (exists(disk.names())) throw new IOException("there is already a log in this directory");
@@ -39,11 +40,13 @@ final class NewLog {
             Zeros.write(file, 0, config.segmentBytes());
             file.write(new ByteBuffer[]{header.encode()}, 0);
             var writer = new RecordWriter(new RecordCodec(identity));
-            writer.write(file, segment, List.of(bootstrap),
+            writer.write(file, segment, entries,
                     new RecordWriter.Known(segment.endOffset(), 0, 0));
             file.sync();
         }
-        BallotFile.create(disk, NEW_BALLOT, BallotSlot.initial(identity, segment.endOffset()));
+        var committed = entries.size() == 1 ? Position.NONE : entries.getLast().position();
+        BallotFile.create(disk, NEW_BALLOT,
+                BallotSlot.initial(identity, segment.endOffset(), committed));
         disk.syncNames();
         disk.rename(NEW_BALLOT, BallotFile.NAME);
         disk.syncNames();

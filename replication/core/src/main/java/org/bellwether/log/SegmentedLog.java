@@ -103,7 +103,14 @@ public final class SegmentedLog implements LogStore {
     /// @throws IOException if there is a log already
     public static void create(Disk disk, LogConfig config, Identity identity, Entry bootstrap)
             throws IOException {
-        NewLog.create(disk, config, identity, bootstrap);
+        create(disk, config, identity, List.of(bootstrap));
+    }
+
+    /// Creates a log atomically. The entries after the bootstrap entry count as committed, so every
+    /// founding node must get the same ones.
+    public static void create(Disk disk, LogConfig config, Identity identity, List<Entry> entries)
+            throws IOException {
+        NewLog.create(disk, config, identity, entries);
     }
 
     /// The node and the cluster that the log belongs to.

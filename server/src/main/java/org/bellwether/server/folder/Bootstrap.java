@@ -15,10 +15,12 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
+import org.bellwether.node.log.FirstEntries;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.config.ListenCheck;
 import org.bellwether.server.config.ServerConfig;
@@ -141,13 +143,18 @@ public final class Bootstrap {
     /// @param security settings with which the cluster begins
     public static ClusterId createSingleNodeCluster(ServerConfig config, String name, int voters,
             SecurityRecord security) throws StartException {
+        return createCluster(List.of(firstNode(config, name)), voters, security);
+    }
+
+    /// Returns the first node of a new cluster, with the addresses of this configuration.
+    ///
+    /// @throws StartException if the node could not listen there
+    public static Founder firstNode(ServerConfig config, String name) throws StartException {
         var addresses = config.newNodeAddresses();
         // Checked before anything is written, so that the same command can be repeated.
         ListenCheck.refuseIfTaken(config);
-        return createCluster(
-                List.of(new Founder(config.dir(), name, addresses.http(), addresses.peer(),
-                        addresses.resp())),
-                voters, security);
+        return new Founder(config.dir(), name, addresses.http(), addresses.peer(),
+                addresses.resp());
     }
 
     /// Creates a cluster in which all these nodes are voters.
@@ -167,6 +174,12 @@ public final class Bootstrap {
     /// @param security settings with which the cluster begins
     public static ClusterId createCluster(List<Founder> founders, int voters,
             SecurityRecord security) throws StartException {
+        return createCluster(founders, voters, security, Settings.DEFAULT);
+    }
+
+    /// @param settings in effect before a node serves its first client
+    public static ClusterId createCluster(List<Founder> founders, int voters,
+            SecurityRecord security, Settings settings) throws StartException {
         var founding = initialMembership(founders, voters).withSecurity(security);
         var disks = new ArrayList<FolderDisk>();
         try {
@@ -174,11 +187,11 @@ public final class Bootstrap {
                 refuseTablesWithoutLog(founder.dir());
                 disks.add(openEmpty(founder.dir()));
             }
-            var record = founding.bootstrapEntry();
+            var entries = FirstEntries.of(founding, settings, System.currentTimeMillis());
             for (int i = 0; i < founders.size(); i++) {
                 SegmentedLog.create(disks.get(i), LogConfig.DEFAULT,
                         new Identity(founding.members().get(i).id(), founding.cluster()),
-                        record);
+                        entries);
                 DataFolder.deleteRemovalNote(founders.get(i).dir());
             }
             return founding.cluster();

@@ -83,7 +83,7 @@ public final class RulesVersion {
     /// Returns the first version in which a cluster can store this setting.
     public static int neededBy(Setting setting) {
         return switch (setting) {
-            case REDELIVER_ALL, REDELIVER_EXCLUDE -> V7;
+            case ALLOW_APP_CONFIG, ALLOW_FLUSHDB, REDELIVER_ALL, REDELIVER_EXCLUDE -> V7;
             case REDELIVER_PREFIXES -> V6;
             default -> V5;
         };

@@ -23,7 +23,9 @@ public interface ClusterFounder {
     /// Creates a cluster with this node as its first one.
     ///
     /// @param password of the first administrator; null for the node's own choice
+    /// @param isDropIn whether `bell init` has the option `--drop-in`
     /// @param done     called on the event loop, with [Outcome.Applied] if the cluster exists, and
     ///                 with the password if it was generated
-    void found(@Nullable String password, BiConsumer<Outcome, @Nullable String> done);
+    void found(@Nullable String password, boolean isDropIn,
+            BiConsumer<Outcome, @Nullable String> done);
 }

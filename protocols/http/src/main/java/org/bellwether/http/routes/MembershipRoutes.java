@@ -22,6 +22,7 @@ import org.bellwether.http.exchange.Routes;
 /// requests; the leader performs them, as it does writes. A node is given by its ID or its name.
 public final class MembershipRoutes {
     static final String INIT = "/v1/cluster/init";
+    static final String DROP_IN = "drop_in";
     private static final String MEMBER_PREFIX = "/v1/cluster/members/";
 
     private final KeyValueStore store;
@@ -46,7 +47,9 @@ public final class MembershipRoutes {
 
     /// Only a node that waits for a cluster can create one: see [WaitingRoutes].
     private void refuseInit(Exchange exchange) {
-        new Parameters(exchange).remainingOptions(store);
+        var parameters = new Parameters(exchange);
+        var _ = parameters.flag(DROP_IN);
+        parameters.remainingOptions(store);
         exchange.answer(ProblemResponse.of(HttpResponseStatus.CONFLICT, "conflict",
                 store.node().self().name() + " already belongs to cluster "
                         + store.cluster().id()));

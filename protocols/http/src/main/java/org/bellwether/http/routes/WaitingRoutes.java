@@ -53,13 +53,15 @@ public final class WaitingRoutes {
     }
 
     private void found(Exchange exchange) {
-        new Parameters(exchange).remainingOptions(store);
+        var parameters = new Parameters(exchange);
+        boolean isDropIn = parameters.flag(MembershipRoutes.DROP_IN);
+        parameters.remainingOptions(store);
         var chosen = SecretsBody.parse(exchange.body(), "password").password();
         if (chosen != null && !founder.isSecure()) {
             throw BadRequest.of("a cluster with a password needs a certificate authority: start the"
                     + " nodes with --ca-key-file, which `bell ca create` makes");
         }
-        founder.found(chosen,
+        founder.found(chosen, isDropIn,
                 (outcome, generated) -> exchange.answer(outcome instanceof Outcome.Applied
                         ? new JsonObject().with("done", true).withPresent("password", generated)
                                 .reply()

@@ -267,7 +267,8 @@ final class AclCommands {
     private static @Nullable String refusedPart(Session session, Access access,
             ServedCommand command, Arguments tried) {
         var whole = "run the '" + command.name() + "' command";
-        if (command.name().startsWith("flush") && !session.server().config().flushes())
+        if (command.name().equals("flushall") && !session.allowsFlush()
+                || command.name().equals("flushdb") && !session.allowsFlushdb())
             return whole;
         var denial = command.denial(access, session, tried);
         if (denial == null) return null;

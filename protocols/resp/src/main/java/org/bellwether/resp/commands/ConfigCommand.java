@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
@@ -44,6 +45,9 @@ final class ConfigCommand {
     private static final Group SERVER = new Group("server");
     private static final String REPLICA = "replica-";
 
+    /// The settings that give rights to other users.
+    private static final Set<Setting> GUARDS = Set.of(Setting.ALLOW_APP_CONFIG,
+            Setting.ALLOW_FLUSHDB);
     /// The defaults of Redis, by which `OBJECT ENCODING` answers.
     private static final Map<String, String> ENCODING_LIMITS = Map.of(
             "hash-max-listpack-entries", "512", "hash-max-listpack-value", "64",
@@ -174,11 +178,11 @@ final class ConfigCommand {
         session.store().configure(edit, RespRequest.TIMEOUT, done);
     }
 
-    /// Only the leader evicts and keeps pops, by the settings in its log.
+    /// Only the leader evicts, keeps pops and checks the writes of scripts, by its log.
     private static void setLocally(RespNode node, SettingsEdit edit) {
         edit.values().forEach((setting, value) -> {
             boolean isRedelivery = setting.word().startsWith("redeliver");
-            if ((isRedelivery || setting.word().startsWith("maxmemory"))
+            if ((isRedelivery || setting.word().startsWith("maxmemory") || GUARDS.contains(setting))
                     && !value.equals(node.settings().get(setting))) {
                 throw new CommandError(failed(setting.word(),
                         Capability.CLUSTER_SETTINGS.isIn(node.store())
@@ -207,7 +211,10 @@ final class ConfigCommand {
             if (setting == null && !arguments.text(i + 1).equals(all.get(name)))
                 throw new CommandError(failed(given, "can't set immutable config"));
             if (!named.add(name)) throw new CommandError(failed(given, "duplicate parameter"));
-            if (setting != null) texts.put(setting, arguments.bytes(i + 1).toUtf8());
+            if (setting == null) continue;
+            if (GUARDS.contains(setting) && !session.access().isAdmin())
+                throw new CommandError(failed(given, "only an administrator may change it"));
+            texts.put(setting, arguments.bytes(i + 1).toUtf8());
         }
         texts.replaceAll(ConfigCommand::parse);
         return new SettingsEdit(texts);

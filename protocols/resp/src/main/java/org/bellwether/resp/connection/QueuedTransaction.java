@@ -175,8 +175,8 @@ public final class QueuedTransaction {
         var denial = request.denial();
         if (denial != null) throw new CommandError(denial.error());
         var kind = command.rights().kind();
-        if (kind == CommandKind.FLUSHALL || kind == CommandKind.FLUSHDB)
-            request.session().requireFlushAllowed();
+        if (kind == CommandKind.FLUSHALL) request.session().requireFlushallAllowed();
+        if (kind == CommandKind.FLUSHDB) request.session().requireFlushdbAllowed();
         if (command.is(ServedCommand.Trait.NOT_IN_TRANSACTION)
                 || request.action() instanceof Action.Exclusive(var _, var queued)
                         && queued == null)

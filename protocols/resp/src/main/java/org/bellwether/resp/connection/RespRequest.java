@@ -374,7 +374,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     Denial denialBeforeStart() {
         return command == null
                 ? null
-                : command.rights().denialBeforeStart(session().access(), arguments);
+                : command.rights().denialBeforeStart(session().access(), session(), arguments);
     }
 
     public void answer(Reply reply) {

@@ -63,7 +63,7 @@ public record ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcom
 
     /// Returns why a user may not run the command; null if it may, and if the arguments are invalid.
     public @Nullable Denial denial(Access access, PlanContext context, Arguments arguments) {
-        var denial = rights.denialBeforeStart(access, arguments);
+        var denial = rights.denialBeforeStart(access, context, arguments);
         if (denial != null || access.isAdmin()) return denial;
         var planner = Action.plannerOf(actionFor(arguments));
         if (planner == null)

@@ -12,6 +12,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Settings;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.ClusterSecurity.Answer;
 import org.bellwether.frontend.security.Login;
@@ -148,6 +149,11 @@ public final class Session implements CommandContext {
     @Override
     public boolean allowsFlush() {
         return server.config().flushes();
+    }
+
+    @Override
+    public Settings settings() {
+        return server.node().settings();
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.bellwether.frontend.security.TypeCategory;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandSpec;
+import org.bellwether.redis.command.PlanContext;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.statistics.AclLog;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +76,11 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
     }
 
     /// Returns why a user may not start the command, null if it may. The keys are not checked.
-    public @Nullable Denial denialBeforeStart(Access access, Arguments arguments) {
+    public @Nullable Denial denialBeforeStart(Access access, PlanContext context,
+            Arguments arguments) {
         boolean isAllowed = allowsCommand(access) || permission.subscribesToSentinel(arguments);
+        if (!isAllowed && AppConfigRights.covers(spec, access, arguments))
+            return AppConfigRights.denial(spec, context.settings());
         if (!isAllowed || permission == Permission.ANY_WRITE && !access.mayWriteAnyKey())
             return Denial.ofCommand(spec.name());
         return permission.refusedChannel(access, arguments) == null ? null : Denial.CHANNELS;

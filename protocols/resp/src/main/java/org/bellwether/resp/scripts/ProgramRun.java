@@ -14,6 +14,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Settings;
 import org.bellwether.api.Step;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.redis.command.CommandFlag;
@@ -213,7 +214,7 @@ final class ProgramRun implements ScriptContext {
         if (!command.spec().accepts(arguments.count()))
             throw new CommandError("ERR Wrong number of args calling Redis command from script");
         if (command.is(CommandFlag.NOSCRIPT)) throw new CommandError(NOT_ALLOWED);
-        var denial = command.rights().denialBeforeStart(access, arguments);
+        var denial = command.rights().denialBeforeStart(access, this, arguments);
         if (denial != null) throw denied(denial, command, arguments);
         var node = host.node();
         if (node != null && node.monitors().isActive()) withLoop(() -> {
@@ -356,6 +357,11 @@ final class ProgramRun implements ScriptContext {
     @Override
     public boolean allowsFlush() {
         return options.allowsFlush();
+    }
+
+    @Override
+    public Settings settings() {
+        return withLoop(host.store()::settings);
     }
 
     @Override

@@ -14,7 +14,7 @@ public record QueuePrefixes(boolean coversAll, List<Bytes> prefixes, List<Bytes>
     public static final QueuePrefixes NONE = of(Settings.DEFAULT);
 
     public static QueuePrefixes of(Settings settings) {
-        return new QueuePrefixes(settings.get(Setting.REDELIVER_ALL).equals("yes"),
+        return new QueuePrefixes(settings.isOn(Setting.REDELIVER_ALL),
                 settings.list(Setting.REDELIVER_PREFIXES).stream().map(Bytes::utf8).toList(),
                 settings.list(Setting.REDELIVER_EXCLUDE).stream().map(Bytes::utf8).toList());
     }

@@ -2,6 +2,8 @@ package org.bellwether.redis.command;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
 import org.bellwether.redis.toolkit.CommandError;
 
 /// The state of the client that a command is planned for, on a connection or inside a script.
@@ -27,14 +29,29 @@ public interface PlanContext {
     /// Counts a use of these keys of the selected database, for eviction.
     default void touch(List<Bytes> keys) {}
 
-    /// Because a single mistaken command would delete every key of the cluster, on all nodes.
+    /// Returns the cluster's settings, which can lift the guards of commands.
+    default Settings settings() {
+        return Settings.DEFAULT;
+    }
+
+    /// Whether the client's port or the cluster allows `FLUSHDB`.
+    default boolean allowsFlushdb() {
+        return allowsFlush() || settings().isOn(Setting.ALLOW_FLUSHDB);
+    }
+
+    /// A single mistaken command would delete every key of the cluster, on all nodes.
     ///
     /// @throws CommandError unless the operator allows it
-    default void requireFlushAllowed() {
-        if (!allowsFlush()) {
-            throw CommandError
-                    .unsupported("NOPERM FLUSHALL and FLUSHDB remove every key of the cluster;"
-                            + " nodes started with --resp-flush allow it");
-        }
+    default void requireFlushallAllowed() {
+        if (allowsFlush()) return;
+        throw CommandError.unsupported("NOPERM FLUSHALL deletes the keys of all databases;"
+                + " nodes started with `bell serve --resp-flush` allow it");
+    }
+
+    /// @throws CommandError unless the operator allows it
+    default void requireFlushdbAllowed() {
+        if (allowsFlushdb()) return;
+        throw CommandError.unsupported("NOPERM FLUSHDB deletes the keys of the selected database;"
+                + " `bell config allow-flushdb yes` allows it for users with all keys");
     }
 }

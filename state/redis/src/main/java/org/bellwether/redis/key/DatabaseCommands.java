@@ -62,9 +62,7 @@ public final class DatabaseCommands {
                         .tips("request_policy:all_shards", "response_policy:agg_sum")
                         .plannedBy((_, _) -> new CommandPlan(new Read.Size(), ReplyFormats.NUMBER))
                         .since("1.0.0", "Returns the number of keys in the selected database."),
-                flush("flushall")
-                        .plannedBy((context, arguments) -> planFlush(context, arguments,
-                                new Command.Clear()))
+                flush("flushall").plannedBy(DatabaseCommands::planFlushall)
                         .since("1.0.0", "Deletes the keys of all databases."),
                 FLUSHDB, MOVE, SWAPDB);
     }
@@ -77,17 +75,23 @@ public final class DatabaseCommands {
 
     /// The call has no options: version 4 of the rules knows none, and they change nothing.
     private static CommandPlan planFlushdb(PlanContext context, Arguments arguments) {
-        return planFlush(context, arguments,
-                new Command.DefinedCall(new StoreCall(FLUSHDB.call(), List.of(), false)));
+        requireFlushSyntax(arguments);
+        context.requireFlushdbAllowed();
+        return new CommandPlan(
+                new Command.DefinedCall(new StoreCall(FLUSHDB.call(), List.of(), false)),
+                ReplyFormats.OK);
     }
 
-    private static CommandPlan planFlush(PlanContext context, Arguments arguments,
-            Command.Plain command) {
+    private static CommandPlan planFlushall(PlanContext context, Arguments arguments) {
+        requireFlushSyntax(arguments);
+        context.requireFlushallAllowed();
+        return new CommandPlan(new Command.Clear(), ReplyFormats.OK);
+    }
+
+    private static void requireFlushSyntax(Arguments arguments) {
         boolean isValid = arguments.count() == 1 || arguments.count() == 2
                 && (arguments.is(1, "async") || arguments.is(1, "sync"));
         if (!isValid) throw CommandError.syntax();
-        context.requireFlushAllowed();
-        return new CommandPlan(command, ReplyFormats.OK);
     }
 
     private static void flushdb(Invocation call) {

@@ -1,0 +1,42 @@
+package org.bellwether.resp.rights;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
+import org.bellwether.frontend.security.Access;
+import org.bellwether.frontend.security.CommandKind;
+import org.bellwether.frontend.security.Right;
+import org.bellwether.redis.command.CommandSpec;
+import org.bellwether.redis.toolkit.Arguments;
+import org.jspecify.annotations.Nullable;
+
+/// The uses of `CONFIG` that [Setting#ALLOW_APP_CONFIG] opens to applications. No parameter holds a
+/// secret, but some name prefixes of keys, so the user needs all keys.
+final class AppConfigRights {
+    private AppConfigRights() {}
+
+    /// Whether the setting decides on this request.
+    static boolean covers(CommandSpec spec, Access access, Arguments arguments) {
+        boolean isHarmless = switch (spec.name()) {
+            case "config|get" -> true;
+            case "config|set" -> arguments.count() == 4
+                    && arguments.is(2, Setting.NOTIFY_KEYSPACE_EVENTS.word());
+            default -> false;
+        };
+        return isHarmless && access.allowsAll(Right.READ, Bytes.EMPTY)
+                && access.allowsAll(Right.WRITE, Bytes.EMPTY) && !isRestricted(access);
+    }
+
+    /// The setting does not override `ACL SETUSER`. The rule `-@dangerous`, which includes `CONFIG`,
+    /// is stored as the absence of kinds such as `FLUSHDB`.
+    private static boolean isRestricted(Access access) {
+        return !access.commandRules().isEmpty() || !access.allows(CommandKind.FLUSHDB);
+    }
+
+    /// Returns null if the settings allow a [covered][#covers] request.
+    static @Nullable Denial denial(CommandSpec spec, Settings settings) {
+        if (settings.isOn(Setting.ALLOW_APP_CONFIG)) return null;
+        return new Denial(Denial.Kind.COMMAND, Denial.ofCommand(spec.name()).text()
+                + "; `bell config allow-app-config yes` allows it");
+    }
+}
