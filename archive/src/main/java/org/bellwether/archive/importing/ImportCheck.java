@@ -73,17 +73,20 @@ public final class ImportCheck {
     /// Like [#of(SavedData, boolean)], and reports only what is left out.
     SavedDataReader.Summary require(SavedData data, boolean acceptsPart) {
         var found = new SavedDataReader(data, new FileCheck(), Long.MAX_VALUE).read();
-        if (!found.flaws().isEmpty()) {
+        if (found.hasOnlyTornTail() && data.allowsTornTail) {
+            reporter.say("warning: left out the unfinished write at the end of "
+                    + found.flaws().getFirst());
+        } else if (!found.flaws().isEmpty()) {
             var flaws = String.join("; ", found.flaws());
             if (found.isUnsupported() && (!acceptsPart || found.records() == 0)) {
-                throw ImportException.refused(flaws + ". Nothing was changed. "
+                throw ImportException.refused(flaws).adding("Nothing was changed. "
                         + RefusalAdvice.WITHOUT_HISTORY
                         + ". --partial would drop all later writes");
             }
             if (found.records() == 0) throw ImportException.refused(flaws);
             if (!acceptsPart) {
-                throw ImportException.refused(flaws + ". Nothing was changed. With --partial, the"
-                        + " import loads the " + found.describe() + " that can be read");
+                throw ImportException.refused(flaws).adding("Nothing was changed. With --partial,"
+                        + " the import loads the " + found.describe() + " that can be read");
             }
             reporter.say("the data is incomplete: " + flaws);
         }
@@ -208,9 +211,8 @@ public final class ImportCheck {
     private void requireAllFit() {
         rules.reportOmissions(reporter);
         if (unfitKeys == 0) return;
-        var refusal = ImportException.refused(
-                "%,d keys fit; %,d do not. Delete them, or leave them out with --exclude PATTERN"
-                        .formatted(counter.keys, unfitKeys));
+        var refusal = ImportException.refused("%,d keys fit; %,d do not".formatted(counter.keys, unfitKeys))
+                .adding("Delete them, or leave them out with --exclude PATTERN");
         throw hasUnfitCommands ? refusal.adding(RefusalAdvice.WITHOUT_HISTORY) : refusal;
     }
 }

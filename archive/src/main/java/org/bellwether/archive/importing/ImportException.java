@@ -17,6 +17,7 @@ public final class ImportException extends RuntimeException {
             + " --flush, and skip keys that do not fit with --exclude";
 
     private final Kind kind;
+    private final String reason;
 
     /// The cause, as exit codes tell it.
     public enum Kind {
@@ -33,8 +34,13 @@ public final class ImportException extends RuntimeException {
     }
 
     public ImportException(Kind kind, String message) {
+        this(kind, message, message);
+    }
+
+    private ImportException(Kind kind, String reason, String message) {
         super(message, null, false, false);
         this.kind = kind;
+        this.reason = reason;
     }
 
     public static ImportException refused(String message) {
@@ -64,7 +70,7 @@ public final class ImportException extends RuntimeException {
     /// Returns this failure for a command that has written to the cluster.
     public ImportException afterChange() {
         return kind == Kind.UNAVAILABLE || kind == Kind.NO_SPOOL
-                ? new ImportException(Kind.INTERRUPTED, String.valueOf(getMessage()))
+                ? new ImportException(Kind.INTERRUPTED, reason, String.valueOf(getMessage()))
                 : this;
     }
 
@@ -79,7 +85,7 @@ public final class ImportException extends RuntimeException {
     }
 
     ImportException adding(String sentence) {
-        return new ImportException(kind, getMessage() + ". " + sentence);
+        return new ImportException(kind, reason, getMessage() + ". " + sentence);
     }
 
     static ImportException unavailable(String what, IOException why) {
@@ -93,6 +99,11 @@ public final class ImportException extends RuntimeException {
             case AccessDeniedException _ -> "permission denied";
             default -> Objects.requireNonNullElse(why.getMessage(), why.getClass().getSimpleName());
         };
+    }
+
+    /// Returns the message without the advice that was added for users of `bell import`.
+    public String reason() {
+        return reason;
     }
 
     public Kind kind() {

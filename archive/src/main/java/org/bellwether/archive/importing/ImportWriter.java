@@ -269,7 +269,7 @@ final class ImportWriter {
         var what = isStaged ? command.nameAndKey() : command.toString();
         return ImportException.refused("the cluster refuses "
                 + (unit.state == null ? what : "the new copy") + ": "
-                + advice.after(refusal, isStaged));
+                + refusal.replaceFirst("\\.$", "")).adding(advice.after(refusal, isStaged));
     }
 
     private Batch batchOf(List<Unit> units, ImportState before) {

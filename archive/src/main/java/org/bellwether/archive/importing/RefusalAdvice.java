@@ -11,12 +11,11 @@ enum RefusalAdvice {
             + " or a running server needs no room for both. Or add --flush-first, which deletes"
             + " the old keys even if a command of the AOF then fails";
 
-    /// Returns the refusal, followed by the advice.
+    /// Returns the advice that follows a refusal.
     ///
     /// @param isStaged whether the command belongs to a [StagedCopy]
     String after(String refusal, boolean isStaged) {
-        return refusal.replaceFirst("\\.$", "") + ". "
-                + (refusal.startsWith("OOM") ? ofSpace(refusal, isStaged) : ofCommand());
+        return refusal.startsWith("OOM") ? ofSpace(refusal, isStaged) : ofCommand();
     }
 
     private String ofSpace(String refusal, boolean isStaged) {

@@ -21,6 +21,7 @@ public final class SavedData implements AutoCloseable {
     /// Why the files are not all of the data; null if nothing shows that.
     @Nullable
     String flaw;
+    boolean allowsTornTail;
 
     private SavedData(String fileName, boolean hasManifest) {
         this.name = "file " + Words.shown(fileName.getBytes(UTF_8));
@@ -50,6 +51,12 @@ public final class SavedData implements AutoCloseable {
             }
         }
         return data;
+    }
+
+    /// Lets the last file end within a command or a transaction, which is then left out. Redis does
+    /// that with `aof-load-truncated yes`.
+    public void allowTornTail() {
+        allowsTornTail = true;
     }
 
     static String onlyOnePart(String file) {

@@ -41,6 +41,7 @@ final class SavedDataReader {
     private boolean isOfRedis7;
     private boolean isBaseOfAof;
     private boolean isUnsupported;
+    private boolean hasTornTail;
 
     interface Receiver {
         RdbFileReader.Visitor keys();
@@ -57,8 +58,9 @@ final class SavedDataReader {
     /// @param commands the writes that were read whole, with their transactions
     /// @param flaws    why that is not all of the data
     /// @param isUnsupported whether the reader has stopped at a command that is not corrupt
+    /// @param hasOnlyTornTail whether the one flaw is that the last file ends within a write
     record Summary(long keys, long commands, int checksum, List<String> flaws,
-            boolean isUnsupported) {
+            boolean isUnsupported, boolean hasOnlyTornTail) {
         long records() {
             return keys + commands;
         }
@@ -88,7 +90,7 @@ final class SavedDataReader {
         }
         if (data.flaw != null) flaws.add(data.flaw);
         return new Summary(keys, commands, (int) checksum.getValue(), List.copyOf(flaws),
-                isUnsupported);
+                isUnsupported, hasTornTail && flaws.size() == 1);
     }
 
     private static String reasonOf(Exception corrupt) {
@@ -128,7 +130,7 @@ final class SavedDataReader {
                     "offset 0: this is neither an RDB file nor an AOF. Unpack any other"
                             + " format than gzip, as in `zstd -dc FILE | bell import -`");
         }
-        readCommands(in);
+        readCommands(in, file.equals(data.files.getLast()));
     }
 
     private void readSnapshot(RespInput in) throws IOException {
@@ -139,7 +141,7 @@ final class SavedDataReader {
             throw new ProtocolException("offset " + reader.offset() + ": this is not a command");
     }
 
-    private void readCommands(RespInput in) throws IOException {
+    private void readCommands(RespInput in, boolean isLastFile) throws IOException {
         int database = 0;
         boolean isInTransaction = false;
         long wholeBytes = in.offset();
@@ -160,6 +162,7 @@ final class SavedDataReader {
                 wholeBytes = in.offset();
             }
         } catch (IOException corrupt) {
+            hasTornTail = isLastFile && corrupt instanceof EOFException;
             throw new ProtocolException("offset " + wholeBytes + ": " + reasonOf(corrupt)
                     + (isInTransaction ? ", within a transaction" : ""));
         }
@@ -177,6 +180,8 @@ final class SavedDataReader {
     private ReplicatedCommand readCommand(RespInput in) throws IOException {
         if (in.peek() == 'R' || in.peek() == 'V')
             throw new ProtocolException("this is not a command, but perhaps a second RDB file");
+        if (in.peek() >= 0 && in.peek() != '*')
+            throw new ProtocolException("this is not a command");
         try {
             return new ReplicatedCommand(in.readCommand());
         } catch (RespInput.TooLongException tooLong) {
