@@ -1,0 +1,94 @@
+package org.bellwether.cli.standin;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the files in which Redis has saved its data. The components are Redis's options.
+record RedisFiles(Path dir, String dbfilename, boolean appendonly, String appendfilename,
+        String appenddirname, boolean aofLoadTruncated) {
+    private static final Pattern USUAL_NAME = Pattern.compile(".*\\.(rdb|aof)");
+    private static final Pattern PART_OF_AOF = Pattern
+            .compile(".*\\.[0-9]+\\.(base|incr)\\.(rdb|aof)");
+    /// The start of an RDB file, or of an AOF without one.
+    private static final Pattern HEADER = Pattern
+            .compile("REDIS[0-9]{4}|VALKEY[0-9]{3}|\\*2\r\n\\$6\r\nSELECT|#TS:[0-9]");
+    private static final int HEADER_BYTES = 16;
+
+    /// Returns the RDB file, the manifest or the single AOF that Redis would load; null if Redis
+    /// would start empty. With `appendonly yes`, Redis never falls back on the RDB file.
+    @Nullable
+    Path loaded() {
+        var candidates = appendonly
+                ? List.of(aofDirectory().resolve(appendfilename + ".manifest"),
+                        dir.resolve(appendfilename))
+                : List.of(dir.resolve(dbfilename));
+        return candidates.stream().filter(RedisFiles::mayExist).findFirst().orElse(null);
+    }
+
+    /// Returns the existing files that these options name, whatever `appendonly` says.
+    List<Path> named() throws IOException {
+        var files = new ArrayList<>(List.of(dir.resolve(dbfilename), dir.resolve(appendfilename)));
+        for (var part : entriesOf(aofDirectory()))
+            if (nameOf(part).startsWith(appendfilename)) files.add(part);
+        return files.stream().filter(RedisFiles::mayExist).toList();
+    }
+
+    /// Returns the files that look like Redis's data, and that Redis would not load.
+    List<Path> ignored() throws IOException {
+        var files = new TreeSet<>(named());
+        for (var entry : entriesOf(dir)) {
+            if (Files.isRegularFile(entry)) {
+                if (looksLikeData(entry)) files.add(entry);
+            } else if (Files.isDirectory(entry) && Files.isReadable(entry)) {
+                for (var part : entriesOf(entry))
+                    if (PART_OF_AOF.matcher(nameOf(part)).matches()) files.add(part);
+            }
+        }
+        var loaded = loaded();
+        if (loaded != null) {
+            var source = loaded.startsWith(aofDirectory()) ? aofDirectory() : loaded;
+            files.removeIf(file -> file.startsWith(source));
+        }
+        return List.copyOf(files);
+    }
+
+    private Path aofDirectory() {
+        return dir.resolve(appenddirname);
+    }
+
+    private static boolean looksLikeData(Path file) throws IOException {
+        // Redis was killed while it wrote such a file.
+        if (nameOf(file).startsWith("temp-")) return false;
+        if (USUAL_NAME.matcher(nameOf(file)).matches()) return true;
+        if (!Files.isReadable(file)) return false;
+        try (var in = Files.newInputStream(file)) {
+            return HEADER.matcher(new String(in.readNBytes(HEADER_BYTES), ISO_8859_1)).lookingAt();
+        }
+    }
+
+    /// A dangling link or a missing permission must not pass for an empty volume.
+    private static boolean mayExist(Path path) {
+        return !Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /// Returns nothing for a directory that does not exist.
+    static List<Path> entriesOf(Path directory) throws IOException {
+        if (!mayExist(directory)) return List.of();
+        try (var entries = Files.list(directory)) {
+            return entries.sorted().toList();
+        }
+    }
+
+    private static String nameOf(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+}

@@ -1,0 +1,101 @@
+package org.bellwether.cli.standin;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Consistency;
+import org.bellwether.archive.importing.FileImport;
+import org.bellwether.archive.importing.ImportException;
+import org.bellwether.archive.importing.ImportOptions;
+import org.bellwether.archive.importing.ImportReporter;
+import org.bellwether.archive.importing.SavedData;
+import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.cli.terminal.Printable;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.server.Server;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.AccessFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a new node only for an import. It listens on random loopback ports, so neither applications
+/// nor health checks find it. It advertises its later addresses, so its membership stays as it is.
+final class StagingNode {
+    private static final String LOOPBACK = "127.0.0.1";
+
+    private StagingNode() {}
+
+    /// Returns when the node has stopped, and all of the data is durable in its directory.
+    ///
+    /// @param later the configuration with which the node will serve
+    /// @throws ImportException if the data cannot be imported
+    static void load(SavedData data, Path dir, ServerConfig later)
+            throws StartException, IOException {
+        var resp = freeAddress();
+        var halted = new CompletableFuture<Void>();
+        try (var _ = Server.start(config(dir, resp, later), halted::completeExceptionally)) {
+            var options = new ImportOptions(List.of(endpoint(dir, resp)), List.of(), false, false,
+                    dir);
+            // An import waits for a halted node without end, so it has a thread of its own.
+            var loaded = CompletableFuture.runAsync(
+                    () -> FileImport.load(data, false, false, options, new ImportLog()),
+                    Thread.ofPlatform().daemon().name("import")::start);
+            CompletableFuture.anyOf(halted, loaded).join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof ImportException refused) throw refused;
+            throw new IOException(failed.getCause());
+        }
+    }
+
+    private static ServerConfig config(Path dir, Address resp, ServerConfig later)
+            throws StartException {
+        var advertised = later.withAnyAddress().newNodeAddresses();
+        var noPort = new Address(LOOPBACK, 0);
+        return new ServerConfig(dir, noPort, noPort, false)
+                .withAdvertised(advertised.http(), advertised.peer())
+                .withResp(resp, advertised.resp().standalone(), Consistency.LINEARIZABLE, null)
+                .withStorage(later.storage()).withMemory(later.memory());
+    }
+
+    private static Address freeAddress() throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(LOOPBACK))) {
+            return new Address(LOOPBACK, socket.getLocalPort());
+        }
+    }
+
+    private static Endpoint endpoint(Path dir, Address resp) throws IOException {
+        var access = AccessFiles.read(dir);
+        if (access == null) return new Endpoint(resp, null, Endpoint.Account.NONE);
+        var trust = ClientTls.trusting(access.authorities());
+        return new Endpoint(resp, new Endpoint.Tls(trust.context(), ClientTls.SERVER_NAME),
+                new Endpoint.Account(ClusterSecurity.NODE_USER, Bytes.utf8(access.token())));
+    }
+
+    private static final class ImportLog implements ImportReporter {
+        private static final long PROGRESS_NANOS = Duration.ofSeconds(5).toNanos();
+
+        private final Logger log = LoggerFactory.getLogger("bell");
+        private long loggedNanos = System.nanoTime();
+
+        @Override
+        public void say(String line) {
+            log.info("{}", Printable.line(line));
+        }
+
+        @Override
+        public synchronized void progress(String text) {
+            if (System.nanoTime() - loggedNanos < PROGRESS_NANOS) return;
+            loggedNanos = System.nanoTime();
+            say(text);
+        }
+    }
+}

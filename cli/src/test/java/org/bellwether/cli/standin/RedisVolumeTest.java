@@ -1,0 +1,209 @@
+package org.bellwether.cli.standin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import org.bellwether.api.Address;
+import org.bellwether.api.Consistency;
+import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.server.Server;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A node starts with all that Redis would load from its directory, or does not start.
+@Timeout(120)
+class RedisVolumeTest {
+    private static final String AOF = "appendonly.aof";
+    private static final String BASE = "appendonlydir/appendonly.aof.1.base.aof";
+    private static final String INCREMENT = "appendonlydir/appendonly.aof.1.incr.aof";
+    private static final String TORN = "*3\r\n$3\r\nSE";
+
+    private final int port = Ports.row(3);
+    private final Address resp = new Address("127.0.0.1", port);
+    private Path dir;
+    private Path nodeDir;
+
+    @BeforeEach
+    void useVolume(@TempDir Path directory) {
+        dir = directory;
+        nodeDir = dir.resolve("bellwether");
+    }
+
+    @Test
+    void importsOnce_andRefusesOnlyOtherContents() throws Exception {
+        write(AOF, commands("SET k stale"));
+        writeParts(commands("SET k a"), commands("APPEND k b"));
+        prepare();
+        assertEquals("ab", ask("GETSET", "k", "later"));
+
+        Files.setLastModifiedTime(dir.resolve(BASE), FileTime.fromMillis(0));
+        write("export.rdb", "REDIS0010");
+        prepare();
+        write(INCREMENT, commands("APPEND k c"));
+        write("dump.rdb", "REDIS0010");
+        assertRefused("created: dump.rdb, " + INCREMENT + ". To keep", this::prepare);
+
+        Files.delete(dir.resolve(INCREMENT));
+        Files.delete(dir.resolve("dump.rdb"));
+        prepare();
+        assertEquals("later", ask("GET", "k"));
+    }
+
+    @Test
+    void leavesOutATornTransaction_ifRedisWould() throws Exception {
+        var saved = commands("SET k whole", "MULTI", "SET k torn") + TORN;
+        write(AOF, saved);
+        assertNothingImported("ends too early", () -> volume(false).prepare(false, this::create));
+        prepare();
+        assertEquals("whole", ask("GET", "k"));
+        assertEquals(saved, Files.readString(dir.resolve(AOF)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", TORN})
+    void acceptsAnAofWithoutWrites(String saved) throws Exception {
+        write(AOF, saved);
+        prepare();
+        assertTrue(Bootstrap.isNode(nodeDir));
+    }
+
+    @Test
+    void refusesOtherCorruption() {
+        writeParts(commands("SET k a") + TORN, commands("SET k b"));
+        assertNothingImported("ends too early. Nothing was imported", this::prepare);
+        writeParts(commands("SET k a"), commands("SET k b") + "\0\0\0");
+        assertNothingImported("not a command. Nothing was imported", this::prepare);
+    }
+
+    @Test
+    void keepsNothingOfAnImportThatFailsHalfway() {
+        write(AOF, commands("SET k a", "LPUSH k b"));
+        assertNothingImported("WRONGTYPE", this::prepare);
+    }
+
+    @Test
+    void keepsNothingIfRedisStillWrites() {
+        write(AOF, commands("SET k a"));
+        assertNothingImported("Stop Redis", () -> volume(true).prepare(false, staged -> {
+            write(AOF, commands("SET k a", "SET k b"));
+            return create(staged);
+        }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dump.rdb", "other.aof", "snapshot", INCREMENT, "aof/a.2.base.rdb"})
+    void refusesToStartEmptyBesideDataThatRedisWouldIgnore(String name) {
+        write(name, "REDIS0010");
+        assertNothingImported("would not load with these options: " + name, this::prepare);
+    }
+
+    @Test
+    void refusesADanglingLink() throws IOException {
+        Files.createSymbolicLink(dir.resolve(AOF), dir.resolve("not-mounted"));
+        assertNothingImported("not a readable file", this::prepare);
+    }
+
+    @Test
+    void startsEmptyBesideOtherFiles() throws StartException {
+        write("redis.conf", "appendonly yes");
+        write("temp-17.rdb", "REDIS0010");
+        prepare();
+        assertFalse(Files.exists(nodeDir));
+    }
+
+    @Test
+    void importsOnlyIntoANewCluster() throws StartException {
+        write(AOF, commands("SET k a"));
+        assertNothingImported("imports nothing", () -> volume(true).prepare(true, this::create));
+        write("bellwether/listen", "localhost");
+        assertRefused("no complete node", this::prepare);
+        create(nodeDir);
+        assertRefused("changed or appeared", this::prepare);
+    }
+
+    private RedisVolume volume(boolean loadsTruncated) {
+        return new RedisVolume(
+                new RedisFiles(dir, "dump.rdb", true, AOF, "appendonlydir", loadsTruncated),
+                nodeDir);
+    }
+
+    private void prepare() throws StartException {
+        volume(true).prepare(false, this::create);
+    }
+
+    private ServerConfig create(Path directory) throws StartException {
+        var config = config(directory);
+        Bootstrap.createSingleNodeCluster(config, "n1");
+        return config;
+    }
+
+    private ServerConfig config(Path directory) {
+        return new ServerConfig(directory, new Address(resp.host(), port + 1),
+                new Address(resp.host(), port + 2), false)
+                .withResp(resp, null, Consistency.LINEARIZABLE, null);
+    }
+
+    private String ask(Object... words) throws StartException, IOException {
+        try (var _ = Server.start(config(nodeDir), _ -> {});
+                var node = RespSocket.open(new Endpoint(resp, null, Endpoint.Account.NONE))) {
+            return RespSocket.text(node.call(words));
+        }
+    }
+
+    private static void assertRefused(String reason, Executable start) {
+        var message = String.valueOf(assertThrows(StartException.class, start).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+
+    private void assertNothingImported(String reason, Executable start) {
+        assertRefused(reason, start);
+        assertFalse(Files.exists(nodeDir));
+        assertFalse(Files.exists(dir.resolve("bellwether.import")));
+    }
+
+    private void writeParts(String base, String increment) {
+        write(BASE, base);
+        write(INCREMENT, increment);
+        write("appendonlydir/appendonly.aof.manifest", """
+                file appendonly.aof.1.base.aof seq 1 type b
+                file appendonly.aof.1.incr.aof seq 1 type i
+                """);
+    }
+
+    private void write(String name, String contents) {
+        try {
+            Files.createDirectories(dir.resolve(name).getParent());
+            Files.writeString(dir.resolve(name), contents);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private static String commands(String... lines) {
+        var text = new StringBuilder();
+        for (var line : lines) {
+            var words = line.split(" ", -1);
+            text.append("*" + words.length + "\r\n");
+            for (var word : words)
+                text.append("$" + word.length() + "\r\n" + word + "\r\n");
+        }
+        return text.toString();
+    }
+}
