@@ -1,9 +1,11 @@
 package org.bellwether.resp;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
@@ -12,6 +14,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientPort;
+import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.frontend.connections.KeepAlive;
 import org.bellwether.frontend.connections.RateLimitedLogger;
 import org.bellwether.frontend.security.ClusterSecurity;
@@ -39,6 +42,8 @@ public final class RespServer implements FrontEnd {
 
     private static final byte[] PLAIN_REFUSED = "-ERR this port takes TLS only\r\n"
             .getBytes(StandardCharsets.US_ASCII);
+    private static final String PROTECTED = "-DENIED Redis is running in protected mode, and serves"
+            + " only loopback. Start it with requirepass, or with protected-mode no\r\n";
 
     private final EventLoop loop;
     private final RespPortState state;
@@ -78,6 +83,7 @@ public final class RespServer implements FrontEnd {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        if (closeIfOutOfReach(channel)) return;
                         // Idle connections stay open, as in Redis; this finds those whose client is gone.
                         KeepAlive.start(channel);
                         if (tls != null) TlsDetector.addTo(channel, tls, refusal);
@@ -88,11 +94,30 @@ public final class RespServer implements FrontEnd {
                 });
         var bound = state.clientPort().bind(address, bootstrap);
         state.setPort(bound.port());
+        for (var host : state.config().reach().otherHosts())
+            state.clientPort().bind(new Address(host.getHostAddress(), bound.port()), bootstrap);
         checks = List.of(every(SECOND_MILLIS, state::onSecond),
                 every(LEADER_CHECK_MILLIS, this::checkLeader),
                 every(LEADER_CHECK_MILLIS, state.dismissal()::closeQuietConnections));
         loop.execute(() -> state.node().messages().listen(state.channels()));
         return bound;
+    }
+
+    private boolean closeIfOutOfReach(Channel channel) {
+        var reach = state.config().reach();
+        if (channel.localAddress() instanceof InetSocketAddress local
+                && !reach.covers(local.getAddress())) {
+            var _ = channel.close();
+            return true;
+        }
+        if (!reach.isProtected() || (channel.remoteAddress() instanceof InetSocketAddress remote
+                && remote.getAddress().isLoopbackAddress()))
+            return false;
+        var _ = channel.writeAndFlush(Unpooled.copiedBuffer(PROTECTED, StandardCharsets.US_ASCII));
+        // A close with unread input would reset the connection, and discard the reply.
+        var _ = channel.eventLoop().schedule(() -> GracefulClose.whenSent(channel),
+                GracefulClose.QUIET.toMillis(), TimeUnit.MILLISECONDS);
+        return true;
     }
 
     private ScheduledFuture<?> every(long millis, Runnable check) {

@@ -15,10 +15,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.Address;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +37,7 @@ public final class ClientPort<C extends ClientConnection> {
     private final ClientMemory memory;
     private final RateLimitedLogger evicted = new RateLimitedLogger(log);
     private final RateLimitedLogger refusals = new RateLimitedLogger(log);
-    private @Nullable Channel listening;
+    private final List<Channel> listening = new CopyOnWriteArrayList<>();
     private boolean hasStopped;
     private final RequestStatistics requests = new RequestStatistics();
     private final RefusedWrites refusedWrites;
@@ -63,7 +63,7 @@ public final class ClientPort<C extends ClientConnection> {
         memory.share(newMemory);
     }
 
-    /// Opens the port. Called off the event loop; returns when clients can connect.
+    /// Opens the port on one more address. Called off the event loop; returns when clients can connect.
     ///
     /// @param bootstrap has the event loop, the channel factory and the handlers of the protocol
     /// @return the address with the real port, if port 0 was given
@@ -81,7 +81,7 @@ public final class ClientPort<C extends ClientConnection> {
             throw new IOException("cannot listen for " + clients + " on " + address + ": "
                     + BindFailures.reason(bound.cause()), bound.cause());
         }
-        listening = bound.channel();
+        listening.add(bound.channel());
         return new Address(address.host(),
                 ((InetSocketAddress) bound.channel().localAddress()).getPort());
     }
@@ -234,8 +234,8 @@ public final class ClientPort<C extends ClientConnection> {
     /// Accepts no more connections; the open ones stay.
     public void stopListening() {
         hasStopped = true;
-        if (listening != null) {
-            var _ = listening.close();
+        for (var socket : listening) {
+            var _ = socket.close();
         }
     }
 }

@@ -105,8 +105,7 @@ final class ConnectionCommands {
             if (arguments.count() > 3) throw CommandError.syntax();
             if (arguments.count() == 3)
                 return new Credentials(arguments.raw(1), arguments.raw(2));
-            var server = session.server();
-            if (server.config().password() == null && server.security().settings() == null) {
+            if (session.hasNoPassword()) {
                 throw new CommandError("ERR AUTH <password> called without any password configured"
                         + " for the default user. Are you sure your configuration is correct?");
             }

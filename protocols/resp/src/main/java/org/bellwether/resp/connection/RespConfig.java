@@ -17,28 +17,36 @@ import org.jspecify.annotations.Nullable;
 /// @param roles    how the port describes the leader and the followers to its clients
 /// @param waivers  what the port does not demand of its clients
 public record RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster,
-        boolean flushes, Roles roles, Set<Waiver> waivers) {
+        boolean flushes, Roles roles, Set<Waiver> waivers, NetworkReach reach) {
     /// The version that clients and scripts see when they check for features.
     public static final String REDIS_VERSION = "7.4.0";
     public static final RespConfig DEFAULT = new RespConfig(Consistency.LINEARIZABLE, null, false);
 
     /// Refuses `FLUSHALL` and `FLUSHDB`.
     public RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster) {
-        this(reads, password, cluster, false, Roles.DEFAULT, Set.of());
+        this(reads, password, cluster, false, Roles.DEFAULT, Set.of(), NetworkReach.DEFAULT);
     }
 
     public RespConfig withFlush() {
-        return new RespConfig(reads, password, cluster, true, roles, waivers);
+        return new RespConfig(reads, password, cluster, true, roles, waivers, reach);
     }
 
     public RespConfig withRoles(Roles newRoles) {
-        return new RespConfig(reads, password, cluster, flushes, newRoles, waivers);
+        return new RespConfig(reads, password, cluster, flushes, newRoles, waivers, reach);
+    }
+
+    public RespConfig withPassword(@Nullable PortPassword newPassword) {
+        return new RespConfig(reads, newPassword, cluster, flushes, roles, waivers, reach);
+    }
+
+    public RespConfig withReach(NetworkReach newReach) {
+        return new RespConfig(reads, password, cluster, flushes, roles, waivers, newReach);
     }
 
     public RespConfig waiving(Waiver added) {
         var all = EnumSet.of(added);
         all.addAll(waivers);
-        return new RespConfig(reads, password, cluster, flushes, roles, Set.copyOf(all));
+        return new RespConfig(reads, password, cluster, flushes, roles, Set.copyOf(all), reach);
     }
 
     public boolean waives(Waiver waiver) {
@@ -53,6 +61,9 @@ public record RespConfig(Consistency reads, @Nullable PortPassword password, boo
 
     /// A requirement that the operator has lifted for clients that cannot meet it.
     public enum Waiver {
+        /// Clients of a secure cluster get all keys without a password, unless the cluster has a
+        /// user `default`.
+        LOGIN,
         /// Clients of a secure cluster may connect without TLS. They still authenticate.
         TLS,
         /// Sentinel clients may ask for addresses without authentication.

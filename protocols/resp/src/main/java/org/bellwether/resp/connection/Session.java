@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
@@ -211,7 +212,20 @@ public final class Session implements CommandContext {
 
     /// Returns what a client may do before it sends a password.
     private Login firstLogin() {
+        if (isLoginWaived()) return Objects.requireNonNullElse(portLogin(), Login.NONE);
         return server.config().password() == null ? server.security().stranger() : Login.NONE;
+    }
+
+    /// Whether the user `default` has no password on this port.
+    public boolean hasNoPassword() {
+        return isLoginWaived()
+                || (server.config().password() == null && server.security().settings() == null);
+    }
+
+    private boolean isLoginWaived() {
+        var settings = server.security().settings();
+        return server.config().waives(RespConfig.Waiver.LOGIN) && settings != null
+                && settings.user(User.DEFAULT) == null;
     }
 
     /// Whether the client may do more than log in.
@@ -304,6 +318,7 @@ public final class Session implements CommandContext {
     /// Returns null unless the password is that of this port, or the client needs none.
     private @Nullable Login loginWithoutUsers(byte[] user, byte[] password) {
         if (!MessageDigest.isEqual(user, DEFAULT_USER)) return null;
+        if (isLoginWaived()) return portLogin();
         var expected = server.config().password();
         if (expected != null)
             return expected.matches(password) ? portLogin() : null;
