@@ -233,7 +233,7 @@ run_bell() { # JDK JAR ARGUMENT …
   large="$common_flags $aot_quiet -XX:+UseG1GC -XX:MaxRAMPercentage=75 $user"
 
   case "${1:-}" in
-    serve) flags="$(heap_flag "$@") $BELLWETHER_NODE_FLAGS" cache="${BELL_AOT_CACHE:-}" ;;
+    serve | redis-server) flags="$(heap_flag "$@") $BELLWETHER_NODE_FLAGS" cache="${BELL_AOT_CACHE:-}" ;;
     dev)
       flags="$small"
       # The program computes the heap of each node, which is at least this one.

@@ -40,11 +40,13 @@ import org.bellwether.cli.security.UserCommand;
 import org.bellwether.cli.serve.InitCommand;
 import org.bellwether.cli.serve.RehearseCommand;
 import org.bellwether.cli.serve.ServeCommand;
+import org.bellwether.cli.standin.RedisServerCommand;
 
 /// The commands of `bell` for one task, in the order of the help.
 record CommandGroup(String heading, List<Class<?>> commands) {
     static final List<CommandGroup> GROUPS = List.of(
-            of("Run nodes", DevCommand.class, ServeCommand.class, InitCommand.class,
+            of("Run nodes", DevCommand.class, ServeCommand.class, RedisServerCommand.class,
+                    InitCommand.class,
                     ConnectCommand.class),
             of("Read and write keys", GetCommand.class, PutCommand.class, DeleteCommand.class,
                     ListCommand.class, WatchCommand.class),

@@ -21,6 +21,7 @@ import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.DuplicateNodeException;
+import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Member;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
@@ -232,6 +233,18 @@ public final class Server implements AutoCloseable {
     /// Like [#start(ServerConfig, Consumer)], if the check accepts the cluster in the folder.
     public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt,
             FolderCluster.Check check) throws StartException {
+        return start(config, onHalt, check, _ -> {});
+    }
+
+    /// Work for the moment when the node takes part in its cluster, but has no client ports yet.
+    public interface Preparation {
+        /// May block. An exception stops the start.
+        void run(KeyValueClient store) throws IOException;
+    }
+
+    /// Like [#start(ServerConfig, Consumer, FolderCluster.Check)], with a preparation.
+    public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt,
+            FolderCluster.Check check, Preparation preparation) throws StartException {
         var folder = NodeFolder.open(config);
         Server server = null;
         try {
@@ -248,7 +261,7 @@ public final class Server implements AutoCloseable {
             var tls = SecurityTasks.prepareTls(folder, config);
             refuseDuplicate(folder, tls);
             server = new Server(folder, config, tls, onHalt);
-            server.listen(config);
+            server.listen(config, preparation);
             return server;
         } catch (StartException refused) {
             closeFailed(folder, server);
@@ -320,7 +333,8 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private void listen(ServerConfig config) throws IOException, StartException {
+    private void listen(ServerConfig config, Preparation preparation)
+            throws IOException, StartException {
         transport.bind();
         loop.execute(() -> {
             node.onEvent(this::logEvent);
@@ -352,6 +366,7 @@ public final class Server implements AutoCloseable {
         writeTablesOwner(folder);
         securityTasks.writeAccess();
         warnAboutUnderscores(config);
+        preparation.run(client(Runnable::run));
         frontEnds.bind(
                 loops.openSockets(config.endpoints().resp().isEmpty() ? 0 : socketLoopCount()));
         new AnnouncedPorts(store, config.endpoints().frontEndAddresses(folder.self().peer()))

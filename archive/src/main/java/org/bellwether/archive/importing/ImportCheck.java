@@ -211,7 +211,8 @@ public final class ImportCheck {
     private void requireAllFit() {
         rules.reportOmissions(reporter);
         if (unfitKeys == 0) return;
-        var refusal = ImportException.refused("%,d keys fit; %,d do not".formatted(counter.keys, unfitKeys))
+        var refusal = ImportException
+                .refused("%,d keys fit; %,d do not".formatted(counter.keys, unfitKeys))
                 .adding("Delete them, or leave them out with --exclude PATTERN");
         throw hasUnfitCommands ? refusal.adding(RefusalAdvice.WITHOUT_HISTORY) : refusal;
     }

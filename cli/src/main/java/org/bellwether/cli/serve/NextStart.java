@@ -4,13 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.bellwether.checks.SelfCheck;
-import org.bellwether.cli.options.Flags;
-import org.bellwether.cli.options.WholeNumbers;
-import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.server.Server;
-import picocli.CommandLine;
 
 /// Checks, while a node runs, the options and files that its next start would find.
 final class NextStart {
@@ -61,20 +57,8 @@ final class NextStart {
     /// Parsing takes milliseconds, so it is repeated only after a change.
     private synchronized ServeCommand options() {
         var current = arguments.get();
-        if (!current.equals(parsedArguments)) parsed = parse(current);
+        if (!current.equals(parsedArguments)) parsed = ServeCommand.parse(current);
         parsedArguments = current;
         return parsed;
-    }
-
-    private static ServeCommand parse(List<String> arguments) {
-        var line = new CommandLine(new ServeCommand()).setExpandAtFiles(false);
-        WholeNumbers.register(line);
-        Flags.register(line);
-        try {
-            line.parseArgs(arguments.stream().skip(1).toArray(String[]::new));
-            return line.getCommand();
-        } catch (CommandLine.ParameterException invalid) {
-            throw new Failure(Exit.USAGE, String.valueOf(invalid.getMessage()));
-        }
     }
 }

@@ -23,6 +23,7 @@ import org.bellwether.cli.options.DataFolders;
 import org.bellwether.cli.options.DeadAfter;
 import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.options.Durations;
+import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.options.Listeners;
 import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.PasswordFile;
@@ -31,6 +32,7 @@ import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.options.Sizes;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.options.Voters;
+import org.bellwether.cli.options.WholeNumbers;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
@@ -48,6 +50,7 @@ import org.bellwether.server.folder.FolderOwner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -225,6 +228,27 @@ public final class ServeCommand implements Runnable {
     private Path dir = Path.of("");
     private RespAddress resp = new RespAddress(Addresses.DEFAULT_RESP);
     private @Nullable NextStart nextStart;
+    private StartSteps steps = StartSteps.NONE;
+
+    /// @param arguments `serve` with all options
+    /// @throws Failure if one is invalid
+    public static ServeCommand parse(List<String> arguments) {
+        var line = new CommandLine(new ServeCommand()).setExpandAtFiles(false);
+        WholeNumbers.register(line);
+        Flags.register(line);
+        try {
+            line.parseArgs(arguments.stream().skip(1).toArray(String[]::new));
+            return line.getCommand();
+        } catch (CommandLine.ParameterException invalid) {
+            throw new Failure(Exit.USAGE, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /// Runs the node for another command.
+    public void run(StartSteps added) {
+        steps = added;
+        run();
+    }
 
     @Override
     public void run() {
@@ -306,7 +330,7 @@ public final class ServeCommand implements Runnable {
         var contacts = isNew && !fresh ? security.contacts(join) : null;
         var host = chooseAddresses(isNew, contacts != null && contacts.isInvited());
         var etcdAddress = etcd.address(host);
-        var config = config(etcdAddress);
+        var config = steps.adjust(config(etcdAddress));
         var warning = heapWarning(MemoryBudget.ofProcess().heapBytes());
         if (warning != null) log.warn("{}", warning);
         if (isNew) {
@@ -316,17 +340,19 @@ public final class ServeCommand implements Runnable {
         new Listeners().add("--http", config.http()).add("--peer", config.peer())
                 .add("--resp", resp.address()).add("--resp-cluster", respCluster.address())
                 .add("--resp-sentinel", respSentinel.address()).add("--etcd", etcdAddress);
+        prepareFolder(config);
         if (contacts != null) {
             new Joining(new NewNode(config, name, contacts, bootstrap, votersTarget(),
                     dropIn.isGiven()), log).join();
-        } else if (isNew) {
+        } else if (isNew && !Bootstrap.isNode(dir)) {
             createCluster(config);
         }
+        FolderCluster.Check check = steps::refusalOf;
         var server = Server.start(config, why -> {
             if (rejoining.idleAfter(why, log)) return;
             owner.close();
             halt(log, output, why);
-        }, isNew ? _ -> null : checkOfMember(log));
+        }, isNew ? check : check.andThen(checkOfMember(log)), steps::beforeClients);
         owner.ignoreSignals();
         if (host != null) ListenHost.remember(dir, host);
         bootstrap.watchClusterFile(server);
@@ -362,6 +388,13 @@ public final class ServeCommand implements Runnable {
                     .start(new JoinProgress(self.name(), server.http(), login));
         }
         awaitSignal();
+    }
+
+    private void prepareFolder(ServerConfig config) throws StartException {
+        steps.prepareFolder(!join.isEmpty(), other -> {
+            createCluster(config.withDir(other));
+            return config;
+        });
     }
 
     private FolderCluster.Check checkOfMember(Logger log) {
@@ -416,7 +449,9 @@ public final class ServeCommand implements Runnable {
         var node = name.isEmpty() ? "n1" : name;
         int target = votersTarget();
         var settings = bootstrap.firstSettings(dropIn.isGiven());
-        if (security.createsSecureCluster()) {
+        if (steps.securesSilently()) {
+            var _ = security.createCluster(config, node, target, settings);
+        } else if (security.createsSecureCluster()) {
             System.out.println(security.createCluster(config, node, target, settings));
         } else {
             Bootstrap.createCluster(List.of(Bootstrap.firstNode(config, node)), target,

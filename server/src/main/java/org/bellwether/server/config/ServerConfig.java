@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
@@ -75,6 +76,16 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
     public ServerConfig withSecurity(SecurityConfig newSecurity) {
         return new ServerConfig(dir, endpoints, newSecurity, storage, memory, cluster, maintenance,
                 limits, placement);
+    }
+
+    public ServerConfig withDir(Path newDir) {
+        return new ServerConfig(newDir, endpoints, security, storage, memory, cluster, maintenance,
+                limits, placement);
+    }
+
+    /// Changes the settings of each Redis port.
+    public ServerConfig withRespConfigs(UnaryOperator<RespConfig> change) {
+        return with(endpoints.withRespConfigs(change));
     }
 
     public ServerConfig withPlacement(Placement newPlacement) {

@@ -31,7 +31,7 @@ public final class FolderOwner implements AutoCloseable {
     /// The names of docs/formats.md, also while [AtomicFile] writes them.
     private static final Pattern NODE_FILES = Pattern.compile("log(\\.new|\\.before-recovery.*)?"
             + "|(tables|audit|evidence|restoring|join\\.(nonce|reserved)|seat|removed|duplicate|listen"
-            + "|admin\\.password|cluster-file\\.applied"
+            + "|admin\\.password|(cluster-file|redis-options)\\.applied"
             + "|ca\\.pem|node\\.(pid|token|http))(\\..*\\.part)?");
     /// Operators link these to other disks.
     private static final List<String> MOVABLE = List.of(DataFolder.LOG, Tables.FOLDER, "audit");

@@ -361,6 +361,11 @@ class ArchitectureTest {
                     .uses("server", "server.folder", "server.config", "frontend.tls",
                             "frontend.security", "text", "frontend", "etcd")
                     .outside(SLF4J),
+            cliPart("cli.standin")
+                    .uses("cli.serve", "server", "server.folder", "server.config", "disk")
+                    .uses("archive.importing", "archive.resp", "resp.connection", "frontend.tls",
+                            "frontend.security")
+                    .outside(JDK_SECURITY, "org.slf4j.."),
             commands("cli.keys").uses("frontend.json").outside("io.avaje.."),
             commands("cli.kubernetes").uses("frontend.tls", "frontend.security"),
             commands("cli.monitoring"),
@@ -377,7 +382,7 @@ class ArchitectureTest {
                             "server.folder", "frontend.tls", "etcd.importing")
                     .outside(JDK_SECURITY),
             cliPart("cli").uses("cli.coordination", "cli.moving", "cli.backup", "cli.security",
-                    "cli.membership", "cli.kubernetes",
+                    "cli.membership", "cli.kubernetes", "cli.standin",
                     "cli.monitoring",
                     "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
                     "server.config"));

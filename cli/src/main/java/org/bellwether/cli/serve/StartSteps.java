@@ -1,0 +1,41 @@
+package org.bellwether.cli.serve;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.bellwether.api.KeyValueClient;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.FolderCluster;
+import org.jspecify.annotations.Nullable;
+
+/// What another command adds to the start of `bell serve`. All methods run on the starting thread.
+public interface StartSteps {
+    StartSteps NONE = new StartSteps() {
+    };
+
+    /// Creates the cluster of `--new` in another directory, and returns the node's configuration.
+    interface FirstNode {
+        ServerConfig createIn(Path dir) throws StartException;
+    }
+
+    /// Changes the configuration that the options have given. Called once.
+    default ServerConfig adjust(ServerConfig config) {
+        return config;
+    }
+
+    /// Whether `--new` always creates a secure cluster, and prints none of its secrets.
+    default boolean securesSilently() {
+        return false;
+    }
+
+    /// Called before anything is written to the data directory. It may put a node there.
+    default void prepareFolder(boolean joins, FirstNode first) throws StartException {}
+
+    /// See [FolderCluster.Check].
+    default @Nullable String refusalOf(FolderCluster cluster) {
+        return null;
+    }
+
+    /// See [Server.Preparation].
+    default void beforeClients(KeyValueClient store) throws IOException {}
+}

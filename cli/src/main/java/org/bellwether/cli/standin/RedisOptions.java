@@ -1,0 +1,124 @@
+package org.bellwether.cli.standin;
+
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Setting;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.security.PortPassword;
+import org.bellwether.resp.connection.NetworkReach;
+import org.jspecify.annotations.Nullable;
+
+/// What the options of `redis-server` mean for a node. The last value of an option wins.
+final class RedisOptions {
+    /// The cluster settings that Redis has too.
+    private static final List<Setting> SETTINGS = List.of(Setting.ACLLOG_MAX_LEN,
+            Setting.LATENCY_MONITOR_THRESHOLD, Setting.MAXMEMORY, Setting.MAXMEMORY_POLICY,
+            Setting.MAXMEMORY_SAMPLES, Setting.NOTIFY_KEYSPACE_EVENTS,
+            Setting.SLOWLOG_LOG_SLOWER_THAN, Setting.SLOWLOG_MAX_LEN, Setting.TIMEOUT);
+
+    private final Path dir;
+    private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
+    private final Map<String, Directive> ignored = new TreeMap<>();
+    private int port = 6379;
+    private @Nullable Directive bind;
+    private boolean protectedMode;
+    private @Nullable PortPassword password;
+    private String dbfilename = "dump.rdb";
+    private boolean appendonly;
+    private String appendfilename = "appendonly.aof";
+    private String appenddirname = "appendonlydir";
+    private boolean aofLoadTruncated = true;
+
+    /// @throws Failure if an option is invalid, or cannot be honoured and must not be ignored
+    RedisOptions(DirectiveReader reader, boolean protectedByDefault) {
+        dir = reader.dir();
+        protectedMode = protectedByDefault;
+        reader.directives().forEach(this::apply);
+        ignored.values().forEach(ForeignOptions::requireHarmless);
+        if (port == 0) throw new Failure(Exit.USAGE, "port 0 leaves clients no way to connect");
+    }
+
+    private void apply(Directive directive) {
+        switch (directive.name()) {
+            case "port" -> port = directive.text().equals("0") ? 0 : directive.number(65_535);
+            case "bind" -> bind = directive;
+            case "protected-mode" -> protectedMode = directive.isYes();
+            case "requirepass" -> password = passwordOf(directive);
+            case "dbfilename" -> dbfilename = fileNameOf(directive);
+            case "appendonly" -> appendonly = directive.isYes();
+            case "appendfilename" -> appendfilename = fileNameOf(directive);
+            case "appenddirname" -> appenddirname = fileNameOf(directive);
+            case "aof-load-truncated" -> aofLoadTruncated = directive.isYes();
+            case "databases" -> {
+                if (directive.number(Limits.DATABASES) < Limits.DATABASES)
+                    ignored.put(directive.name(), directive);
+            }
+            default -> applyOther(directive);
+        }
+    }
+
+    private void applyOther(Directive directive) {
+        var setting = Setting.named(directive.name());
+        if (setting == null) {
+            ForeignOptions.requireKnown(directive);
+            ignored.put(ForeignOptions.currentName(directive), directive);
+            return;
+        }
+        if (!SETTINGS.contains(setting)) throw directive.refusal("set it with `bell config`");
+        var problem = setting.problemWith(directive.text());
+        if (problem != null) throw directive.refusal(problem);
+        settings.put(setting, setting.parse(directive.text()));
+    }
+
+    private static @Nullable PortPassword passwordOf(Directive directive) {
+        var value = directive.value();
+        if (value.length() > Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX) {
+            throw directive.refusal("clients can send at most "
+                    + Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX + " bytes with AUTH");
+        }
+        return value.length() == 0 ? null : new PortPassword(List.of(value));
+    }
+
+    private static String fileNameOf(Directive directive) {
+        if (directive.text().matches("[^/\\\\\\x00]*")) return directive.text();
+        throw directive.refusal("expected a file name without a directory");
+    }
+
+    Path nodeDir() {
+        return dir.resolve("bellwether");
+    }
+
+    RedisFiles files() {
+        return new RedisFiles(dir, dbfilename, appendonly, appendfilename, appenddirname,
+                aofLoadTruncated);
+    }
+
+    int port() {
+        return port;
+    }
+
+    /// @throws Failure if this machine lacks an address in `bind`
+    NetworkReach reach() {
+        return new NetworkReach(bind == null ? BindAddresses.ALL : BindAddresses.of(bind),
+                protectedMode);
+    }
+
+    @Nullable
+    PortPassword password() {
+        return password;
+    }
+
+    Map<Setting, String> settings() {
+        return Map.copyOf(settings);
+    }
+
+    /// Returns the names of the options that have no effect.
+    List<String> ignored() {
+        return ignored.values().stream().map(Directive::name).toList();
+    }
+}

@@ -1,0 +1,94 @@
+package org.bellwether.cli.standin;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Stack;
+import org.bellwether.api.Address;
+import org.bellwether.cli.serve.OptionSources;
+import org.bellwether.cli.serve.ServeCommand;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.server.BuildVersion;
+import org.bellwether.text.SavedText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "redis-server", preprocessor = RedisServerCommand.Verbatim.class,
+        description = {"Runs one node with the options of redis-server.",
+                "Its data is in the subdirectory `bellwether` of Redis's `dir`. The first start imports Redis's files. Options of `bell serve` come from their environment variables."})
+public final class RedisServerCommand implements Runnable {
+    /// Redis's official image is built with another default than Redis itself.
+    private static final String PROTECTED_MODE_DEFAULT = "BELLWETHER_PROTECTED_MODE_DEFAULT";
+
+    @Parameters(paramLabel = "ARGUMENT",
+            description = "An optional redis.conf, followed by options such as --requirepass PASSWORD.")
+    private List<String> arguments = List.of();
+
+    /// Keeps picocli from reading Redis's options, and from showing them in an error.
+    static final class Verbatim implements IParameterPreprocessor {
+        @Override
+        public boolean preprocess(Stack<String> typed, CommandSpec command, ArgSpec argument,
+                Map<String, Object> info) {
+            if (!typed.isEmpty() && !List.of("--help", "-h", "-V").contains(typed.peek()))
+                typed.push("--");
+            return false;
+        }
+    }
+
+    @Override
+    public void run() {
+        if (!arguments.isEmpty() && List.of("--version", "-v").contains(arguments.getFirst())) {
+            System.out.println("Redis server v=" + RespConfig.REDIS_VERSION
+                    + " sha=00000000:0 malloc=libc bits=64 build=bellwether-"
+                    + BuildVersion.number());
+            return;
+        }
+        var variables = new HashMap<>(System.getenv());
+        variables.values().removeIf(value -> SavedText.value(value).isEmpty());
+        var mode = Objects.requireNonNullElse(variables.remove(PROTECTED_MODE_DEFAULT), "yes");
+        var options = new RedisOptions(new DirectiveReader(arguments, Path.of("").toAbsolutePath()),
+                !SavedText.keyword(mode).equals("no"));
+        var reach = options.reach();
+        var resp = new Address(reach.host().getHostAddress(), options.port());
+        ServeCommand.parse(serveArguments(options, resp, variables))
+                .run(new StandInSteps(options, reach));
+    }
+
+    private static List<String> serveArguments(RedisOptions options, Address resp,
+            Map<String, String> variables) {
+        variables.putIfAbsent("BELLWETHER_RESP_PLAIN", "true");
+        var sources = new OptionSources(CommandSpec.forAnnotatedObject(new ServeCommand()),
+                variables);
+        var all = new ArrayList<>(sources.complete(List.of("serve", "--dir=" + options.nodeDir())));
+        if (has(all, "--resp"))
+            throw new Failure(Exit.USAGE,
+                    "use the options port and bind instead of BELLWETHER_RESP");
+        if (has(all, "--insecure")) {
+            throw new Failure(Exit.USAGE, "BELLWETHER_INSECURE would open other ports than Redis's"
+                    + " without a login; remove it");
+        }
+        if (has(all, "--resp-password-file") && options.password() != null)
+            throw new Failure(Exit.USAGE,
+                    "set either requirepass or BELLWETHER_RESP_PASSWORD_FILE");
+        all.add("--resp=" + resp);
+        if (!has(all, "--join") && !has(all, "--new")) all.add("--new");
+        if (!variables.containsKey("BELLWETHER_DROP_IN") && !has(all, "--drop-in"))
+            all.add("--drop-in");
+        var warning = sources.warning();
+        if (warning != null) System.err.println("bell: " + warning);
+        return all;
+    }
+
+    private static boolean has(List<String> arguments, String option) {
+        return arguments.stream()
+                .anyMatch(each -> each.equals(option) || each.startsWith(option + "="));
+    }
+}

@@ -1,0 +1,72 @@
+package org.bellwether.cli.standin;
+
+import java.io.IOException;
+import org.bellwether.api.KeyValueClient;
+import org.bellwether.cli.serve.StartSteps;
+import org.bellwether.resp.connection.NetworkReach;
+import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.FolderCluster;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Starts a node in the place of a Redis server.
+///
+/// Its cluster is secure even without a password, and only the Redis ports waive the login then. So
+/// a password can come and go between starts, and other nodes can join at any time.
+final class StandInSteps implements StartSteps {
+    private final RedisOptions options;
+    private final NetworkReach reach;
+    private boolean isAlone;
+
+    StandInSteps(RedisOptions options, NetworkReach reach) {
+        this.options = options;
+        this.reach = reach;
+    }
+
+    @Override
+    public ServerConfig adjust(ServerConfig config) {
+        var log = LoggerFactory.getLogger("bell");
+        if (!options.ignored().isEmpty())
+            log.info("these options have no effect here: {}", String.join(", ", options.ignored()));
+        return config.withRespConfigs(this::adjustPort);
+    }
+
+    private RespConfig adjustPort(RespConfig port) {
+        var password = options.password() == null ? port.password() : options.password();
+        // The ports for Sentinel and Redis Cluster have addresses of their own, and demand a login.
+        if (port.cluster() || port.roles().sentinel()) return port.withPassword(password);
+        if (password != null)
+            return port.withPassword(password)
+                    .withReach(new NetworkReach(reach.addresses(), false));
+        if (!reach.isProtected() && !reach.host().isLoopbackAddress()) {
+            LoggerFactory.getLogger("bell").warn("without requirepass, every client that reaches"
+                    + " port {} can read and change all keys", options.port());
+        }
+        return port.waiving(RespConfig.Waiver.LOGIN).withReach(reach);
+    }
+
+    @Override
+    public boolean securesSilently() {
+        return true;
+    }
+
+    @Override
+    public void prepareFolder(boolean joins, FirstNode first) throws StartException {
+        new RedisVolume(options.files(), options.nodeDir()).prepare(joins, first::createIn);
+    }
+
+    @Override
+    public @Nullable String refusalOf(FolderCluster cluster) {
+        isAlone = cluster.isAlone();
+        if (cluster.isSecure()) return null;
+        return options.nodeDir() + " holds an insecure cluster, whose other ports need no login."
+                + " Start it with `bell serve`, and run `bell secure` and `bell secure --require`";
+    }
+
+    @Override
+    public void beforeClients(KeyValueClient store) throws IOException {
+        new OptionSettings(options.nodeDir(), options.settings()).apply(store, isAlone);
+    }
+}

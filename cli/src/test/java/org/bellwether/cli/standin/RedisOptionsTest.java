@@ -1,0 +1,125 @@
+package org.bellwether.cli.standin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.api.Setting;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.security.PortPassword;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RedisOptionsTest {
+    @TempDir
+    Path dir;
+
+    private RedisOptions parse(String... arguments) {
+        return new RedisOptions(new DirectiveReader(List.of(arguments), dir), true);
+    }
+
+    private String save(String name, String content) throws IOException {
+        return Files.writeString(dir.resolve(name), content).toString();
+    }
+
+    @Test
+    void theLastValueWins_andOptionsFollowTheFile() throws IOException {
+        var file = save("redis.conf", """
+                  # It's a comment.
+                PORT 0
+                Port\t7000
+                requirepass old
+                slaveof 127.0.0.1 1
+                maxmemory 1GB
+                save 60 1
+                """);
+        var options = parse(file, "--requirepass", "", "--save", "--appendonly YES", "--replicaof",
+                "no", "one");
+
+        assertEquals(7000, options.port());
+        assertNull(options.password());
+        assertTrue(options.files().appendonly());
+        assertEquals(Map.of(Setting.MAXMEMORY, "1073741824"), options.settings());
+        assertEquals(List.of("replicaof", "save"), options.ignored());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a#b                 | a#b
+            "a \\"b\\x41\\xZ\\\\" | a "bAxZ\\
+            'a\\'b\\n'          | a'b\\n
+            a"b c"              | ab c
+            voilà               | voilà
+            """)
+    void quotesAndEscapesAreThoseOfRedis(String written, String meant) throws IOException {
+        assertEquals(PortPassword.of(meant),
+                parse(save("redis.conf", "requirepass " + written)).password());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x", "--x", "\"a b\" ", "@file", "--help"})
+    void aValueOnTheCommandLineIsTakenAsItIs(String password) {
+        assertEquals(PortPassword.of(password), parse("--requirepass", password).password());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aFileFromWindowsIsRead(String encoding) throws IOException {
+        Files.write(dir.resolve("redis.conf"), "\uFEFFrequirepass é\r\nport 1".getBytes(encoding));
+        assertEquals(PortPassword.of("é"), parse("redis.conf").password());
+    }
+
+    @Test
+    void includedFilesAreReadInOrder_relativeToDir() throws IOException {
+        Files.createDirectory(dir.resolve("sub"));
+        save("sub/b.conf", "port 2");
+        save("sub/a.conf", "port 1");
+        save("sub/.c.conf", "nonsense");
+        var options = parse(save("redis.conf", "dir sub\ninclude *.conf\ninclude none/*"));
+
+        assertEquals(2, options.port());
+        assertEquals(dir.resolve("sub/bellwether"), options.nodeDir());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user default on >secret", "aclfile users.acl", "tls-port 6380",
+            "rename-command CONFIG secret", "slaveof 127.0.0.1 1", "loadmodule json.so", "port 0",
+            "cluster-enabled yes", "unixsocket redis.sock", "min-slaves-to-write 1", "databases 17",
+            "requirepas secret", "requirepass=secret", "secret", "requirepass", "maxmemory much",
+            "requirepass secret # comment", "requirepass \"secret", "requirepass 'secret's",
+            "requirepass\u00a0secret", "loglevel notice --requirepass secret", "dir missing",
+            "save 60 1 --requirepass secret", "logfile '--requirepass secret'", "dbfilename a/b",
+            "include redis.conf", "include missing.conf", "protected-mode off", "bind \"\""})
+    void whatCannotBeHonouredIsRefused_withoutShowingAPassword(String line) throws IOException {
+        var file = save("redis.conf", line);
+        var refusal = assertThrows(Failure.class, () -> parse(file).reach());
+        assertFalse(String.valueOf(refusal.getMessage()).contains("secret"), refusal::getMessage);
+    }
+
+    @Test
+    void aWildcardCoversOnlyItsOwnIpVersion() {
+        var reach = parse("--bind", "0.0.0.0").reach();
+        assertTrue(reach.covers(InetAddress.ofLiteral("127.0.0.2")));
+        assertFalse(reach.covers(InetAddress.ofLiteral("::1")));
+    }
+
+    @Test
+    void theCommandTakesRedisOptions_andWritesNothingIfItRefusesOne() {
+        assertTrue(Typed.run(0, "redis-server", "--version").startsWith("Redis server v=7."));
+        assertTrue(Typed.run(2, "redis-server", "--dir", dir.toString(), "--tls-port", "1")
+                .contains("argument 3: tls-port"));
+        assertFalse(Files.exists(dir.resolve("bellwether")));
+    }
+}

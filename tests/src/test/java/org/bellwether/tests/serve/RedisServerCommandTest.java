@@ -1,0 +1,87 @@
+package org.bellwether.tests.serve;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.cli.Typed;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/// `bell redis-server` through restarts with other options.
+@Tag("integration")
+class RedisServerCommandTest {
+    private static final String PASSWORD = "p ~w";
+
+    @TempDir
+    Path dir;
+    /// Each node has three ports: for Redis, HTTP and peers.
+    private final int port = Ports.row(6);
+    private final String http = "127.0.0.1:" + (port + 1);
+
+    private BellProcess start(int firstPort, List<String> variables, String... options)
+            throws IOException {
+        var environment = new ArrayList<>(List.of("env",
+                "BELLWETHER_HTTP=127.0.0.1:" + (firstPort + 1),
+                "BELLWETHER_PEER=127.0.0.1:" + (firstPort + 2)));
+        environment.addAll(variables);
+        var arguments = new ArrayList<>(List.of("redis-server", "--port " + firstPort, "--bind",
+                "127.0.0.1", "--dir",
+                Files.createDirectories(dir.resolve("n" + firstPort)).toString()));
+        arguments.addAll(List.of(options));
+        return BellProcess.startAsTyped(environment, arguments);
+    }
+
+    private static Jedis connect(BellProcess node, int port) {
+        node.awaitLine("serving");
+        return new Jedis("127.0.0.1", port, Await.TIMEOUT_MILLIS);
+    }
+
+    @Test
+    void aNodeFollowsItsOptions_getsAPassword_andIsJoined() throws IOException {
+        try (var node = start(port, List.of(), "--maxmemory", "1gb", "--hz", "1", "--hz", "2");
+                var client = connect(node, port)) {
+            assertEquals(Map.of("maxmemory", "1073741824"), client.configGet("maxmemory"));
+            client.flushDB();
+            client.eval("return redis.call('set', 'k', 'v')");
+            assertTrue(node.text().contains("no effect here: hz\n"), node::text);
+            assertFalse(node.text().contains("BELLWETHER_TOKEN"), node::text);
+        }
+        try (var node = start(port, List.of(), "--requirepass", PASSWORD);
+                var client = connect(node, port)) {
+            var refusal = assertThrows(JedisDataException.class, () -> client.get("k"));
+            assertTrue(String.valueOf(refusal.getMessage()).startsWith("NOAUTH"));
+            assertNotEquals(0, Typed.exitCode("get", "k", "--node", http, "--ca",
+                    dir.resolve("n" + port + "/bellwether/ca.pem").toString()));
+            client.auth(PASSWORD);
+            assertEquals(Map.of("maxmemory", "0"), client.configGet("maxmemory"));
+            assertFalse(node.text().contains(PASSWORD), node::text);
+            joinAndRead();
+        }
+    }
+
+    private void joinAndRead() throws IOException {
+        var token = Typed.run(0, "invite", "--node", http)
+                .replaceFirst("(?s).*(BELLWETHER_TOKEN=\\S+).*", "$1");
+        try (var node = start(port + 3, List.of(token, "BELLWETHER_JOIN=" + http), "--requirepass",
+                PASSWORD, "--slowlog-max-len", "7"); var client = connect(node, port + 3)) {
+            client.auth(PASSWORD);
+            assertEquals("v", client.get("k"));
+            assertEquals(Map.of("slowlog-max-len", "7"), client.configGet("slowlog-max-len"));
+        }
+    }
+}
