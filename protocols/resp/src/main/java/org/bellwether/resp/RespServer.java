@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -78,8 +79,22 @@ public final class RespServer implements FrontEnd {
 
     @Override
     public Address bind(Address address, Sockets sockets) throws IOException {
+        var bound = state.clientPort().bind(address, newBootstrap(sockets));
+        state.setPort(bound.port());
+        for (var host : state.config().reach().otherHosts()) {
+            state.clientPort().bind(new Address(host.getHostAddress(), bound.port()),
+                    newBootstrap(sockets));
+        }
+        checks = List.of(every(SECOND_MILLIS, state::onSecond),
+                every(LEADER_CHECK_MILLIS, this::checkLeader),
+                every(LEADER_CHECK_MILLIS, state.dismissal()::closeQuietConnections));
+        loop.execute(() -> state.node().messages().listen(state.channels()));
+        return bound;
+    }
+
+    private ServerBootstrap newBootstrap(Sockets sockets) {
         var refusal = state.config().waives(Waiver.TLS) ? null : PLAIN_REFUSED;
-        var bootstrap = sockets.loops().newBootstrap().channelFactory(sockets.channels())
+        return sockets.loops().newBootstrap().channelFactory(sockets.channels())
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -92,15 +107,6 @@ public final class RespServer implements FrontEnd {
                                 () -> new RespConnection(state));
                     }
                 });
-        var bound = state.clientPort().bind(address, bootstrap);
-        state.setPort(bound.port());
-        for (var host : state.config().reach().otherHosts())
-            state.clientPort().bind(new Address(host.getHostAddress(), bound.port()), bootstrap);
-        checks = List.of(every(SECOND_MILLIS, state::onSecond),
-                every(LEADER_CHECK_MILLIS, this::checkLeader),
-                every(LEADER_CHECK_MILLIS, state.dismissal()::closeQuietConnections));
-        loop.execute(() -> state.node().messages().listen(state.channels()));
-        return bound;
     }
 
     private boolean closeIfOutOfReach(Channel channel) {

@@ -40,7 +40,7 @@ class RedisServerCommandTest {
                 "BELLWETHER_PEER=127.0.0.1:" + (firstPort + 2)));
         environment.addAll(variables);
         var arguments = new ArrayList<>(List.of("redis-server", "--port " + firstPort, "--bind",
-                "127.0.0.1", "--dir",
+                "127.0.0.2", "127.0.0.1", "--dir",
                 Files.createDirectories(dir.resolve("n" + firstPort)).toString()));
         arguments.addAll(List.of(options));
         return BellProcess.startAsTyped(environment, arguments);
