@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RedisOptionsTest {
+class RedisConfTest {
     @TempDir
     Path dir;
 
@@ -76,7 +77,7 @@ class RedisOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aFileFromWindowsIsRead(String encoding) throws IOException {
+    void aFileFromWindowsIsRead(Charset encoding) throws IOException {
         Files.write(dir.resolve("redis.conf"), "\uFEFFrequirepass é\r\nport 1".getBytes(encoding));
         assertEquals(PortPassword.of("é"), parse("redis.conf").password());
     }
@@ -106,6 +107,12 @@ class RedisOptionsTest {
         var file = save("redis.conf", line);
         var refusal = assertThrows(Failure.class, () -> parse(file).reach());
         assertFalse(String.valueOf(refusal.getMessage()).contains("secret"), refusal::getMessage);
+    }
+
+    @Test
+    void protectedModeIsOnUntilAnOptionTurnsItOff() {
+        assertTrue(parse("--bind", "*").reach().isProtected());
+        assertFalse(parse("--protected-mode", "no").reach().isProtected());
     }
 
     @Test
