@@ -25,6 +25,7 @@ x-node: &node
 
 x-options: &options
   BELLWETHER_BOOTSTRAP: "true"
+  BELLWETHER_DROP_IN: "true"
   BELLWETHER_JOIN: n1:7401,n2:7401,n3:7401
   BELLWETHER_LISTEN: 0.0.0.0
   BELLWETHER_CA_KEY_FILE: /secrets/ca.key
