@@ -48,7 +48,7 @@ nav:
       - Contents: docs/README.md
       - docs/quick-start.md
       - Move from Redis:
-          - 1. Check the differences: docs/coming-from-redis.md
+          - 1. Replace Redis: docs/coming-from-redis.md
           - 2. Install a cluster: docs/installing.md
           - 3. Connect your clients: docs/one-address.md
           - 4. Configure your job queue: docs/job-queues.md
