@@ -90,6 +90,11 @@ public final class Machines implements AutoCloseable {
                         "BELLWETHER_DIR=" + folder(machine));
     }
 
+    /// Like [#on], with the files of the host. It needs the real root.
+    public List<String> inNetworkOf(int machine) {
+        return List.of("nsenter", "-n", "-t", Long.toString(namespaces.get(machine).pid()));
+    }
+
     /// Runs a script that must succeed, and returns its output.
     public String shell(int machine, String script) throws IOException, InterruptedException {
         var command = new ArrayList<>(on(machine));
