@@ -23,7 +23,8 @@ data:
     voters = {{ include "bellwether.voters" . }}
     {{- /* YAML reads these words as booleans, unless they are quoted. */}}
     {{- $settings := deepCopy (.Values.settings | default dict) }}
-    {{- range $name, $words := dict "history" (list "on" "off") "redeliver-all" (list "yes" "no") }}
+    {{- $yesNo := list "yes" "no" }}
+    {{- range $name, $words := dict "history" (list "on" "off") "redeliver-all" $yesNo "allow-flushdb" $yesNo "allow-app-config" $yesNo }}
     {{- if kindIs "bool" (get $settings $name) }}
     {{- $_ := set $settings $name (get $settings $name | ternary (first $words) (last $words)) }}
     {{- end }}{{ end }}

@@ -99,7 +99,8 @@ class RenderingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"redeliver-all, yes", "redeliver-all, no", "history, on", "history, off"})
+    @CsvSource({"redeliver-all, yes", "redeliver-all, no", "history, on", "history, off",
+            "allow-flushdb, yes", "allow-app-config, no"})
     void wordsThatYamlReadsAsBooleansReachTheNodes(String setting, String word) {
         assertContains("%s = \"%s\"".formatted(setting, word),
                 HOST.run(TEMPLATE + "-f - <<< 'settings: {%s: %s}'".formatted(setting, word)));
