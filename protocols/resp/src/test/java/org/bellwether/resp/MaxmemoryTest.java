@@ -56,6 +56,16 @@ class MaxmemoryTest {
     }
 
     @Test
+    void usedMemoryFollowsTheData_alsoWithoutALimit() {
+        client.repeat(100, "SET key:# " + VALUE);
+        long full = client.info("used_memory");
+        assertEquals(stored(), full);
+        client.repeat(100, "DEL key:#");
+        assertTrue(client.info("used_memory") < full / 2);
+        assertEquals(full, client.info("used_memory_peak"));
+    }
+
+    @Test
     void keysThatAreWrittenAllTheTimeAreEvicted() {
         limit(80_000, "allkeys-lru");
         for (int round = 0; round < 100; round++) {

@@ -210,24 +210,26 @@ final class InfoCommand {
     }
 
     private void memory() {
-        long used = server.rates().heapBytes();
+        long heap = server.rates().heapBytes();
         long limit = server.node().settings().number(Setting.MAXMEMORY);
-        // Tools compare this with the limit.
-        bytes("used_memory", limit > 0 && usage != null ? usage.bytes() : used);
+        // Tools read this as the size of the data, and compare it with the limit.
+        bytes("used_memory", usage == null ? 0 : usage.bytes());
         if (usage != null) lineAboutKeys("used_memory_dataset", usage.bytes());
         if (process != null) {
             line("used_memory_rss", process.residentBytes());
             line("used_memory_rss_human", human(process.residentBytes()));
         }
-        bytes("used_memory_peak", server.rates().heapPeakBytes());
+        bytes("used_memory_peak", server.node().dataPeakBytes());
         if (process != null) {
-            line("mem_fragmentation_ratio", decimal(process.residentBytes() / (double) used));
+            line("mem_fragmentation_ratio", decimal(process.residentBytes() / (double) heap));
             bytes("total_system_memory", process.machineBytes());
         }
         var counts = scripts.counts(server.store());
         line("number_of_cached_scripts", counts.scripts());
         line("number_of_functions", counts.functions());
         line("number_of_libraries", counts.libraries());
+        // Some clients use scripts only if this field exists.
+        bytes("used_memory_lua", counts.bytes());
         bytes("used_memory_scripts", counts.bytes());
         var account = server.node().memory();
         if (account != null) {

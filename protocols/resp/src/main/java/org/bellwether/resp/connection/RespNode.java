@@ -60,6 +60,7 @@ public final class RespNode {
     private @Nullable Exports exports;
     private @Nullable Redelivery redelivery;
     private @Nullable MemoryAccount memory;
+    private long dataPeakBytes;
     private long lastId;
     private int number;
 
@@ -202,7 +203,14 @@ public final class RespNode {
     /// See [KeyStatistics#usage].
     public KeyStatistics.@Nullable Usage usage() {
         var keys = store.statistics();
-        return keys == null ? null : keys.usage();
+        var usage = keys == null ? null : keys.usage();
+        if (usage != null) dataPeakBytes = Math.max(dataPeakBytes, usage.bytes());
+        return usage;
+    }
+
+    /// Returns the largest size of the data since the start, measured at least once a second.
+    public long dataPeakBytes() {
+        return dataPeakBytes;
     }
 
     /// Returns the connections of all ports.
