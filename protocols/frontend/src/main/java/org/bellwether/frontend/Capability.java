@@ -33,7 +33,9 @@ public enum Capability {
     /// Each prefix has a history of its own.
     SEPARATE_HISTORIES,
     /// A watch notices a key that was created and deleted again.
-    STRICT_WATCHES;
+    STRICT_WATCHES,
+    /// A transaction can list keys.
+    SCANS_IN_TRANSACTIONS;
 
     public boolean isIn(KeyValueStore cluster) {
         return switch (this) {
@@ -43,7 +45,8 @@ public enum Capability {
                 cluster.executesOnLeader();
             case APPLIED_REPORTS, STANDBYS, SEPARATE_HISTORIES ->
                 cluster.cluster().rules().version() >= RulesVersion.V6;
-            case STRICT_WATCHES -> cluster.cluster().rules().version() >= RulesVersion.V7;
+            case STRICT_WATCHES, SCANS_IN_TRANSACTIONS ->
+                cluster.cluster().rules().version() >= RulesVersion.V7;
         };
     }
 

@@ -25,6 +25,7 @@ import org.bellwether.resp.connection.KeyListing;
 import org.bellwether.resp.connection.ReadablePage;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.rights.Permission;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
@@ -44,18 +45,18 @@ final class ScanCommands {
                         .tips("request_policy:all_shards", "nondeterministic_output_order")
                         .cost("O(N) where N is the number of keys in the database.")
                         .needs(Permission.KEYS).exclusive(ScanCommands::keys)
-                        .inScript(ScriptScans::keys)
+                        .with(Trait.SCANS).inScript(ScriptScans::keys)
                         .since("1.0.0", "Returns all keys that match a pattern."),
                 KEY.command("randomkey", 1, READONLY)
                         .tips("request_policy:all_shards", "nondeterministic_output")
                         .needs(Permission.KEYS).exclusive(ScanCommands::randomkey)
-                        .inScript(ScriptScans::randomkey)
+                        .with(Trait.SCANS).inScript(ScriptScans::randomkey)
                         .since("1.0.0", "Returns a random key."),
                 KEY.command("scan", -2, READONLY)
                         .tips("nondeterministic_output", "request_policy:special")
                         .cost("O(1) for every call, O(N) for all of N keys.")
                         .needs(Permission.KEYS).exclusive(ScanCommands::scan)
-                        .inScript(ScriptScans::scan)
+                        .with(Trait.SCANS).inScript(ScriptScans::scan)
                         .since("2.8.0", "Returns the keys of the database in pages."));
     }
 

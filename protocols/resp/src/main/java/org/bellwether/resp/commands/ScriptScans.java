@@ -16,8 +16,8 @@ import org.bellwether.resp.connection.ReadablePage;
 import org.bellwether.resp.connection.ScriptContext;
 import org.jspecify.annotations.Nullable;
 
-/// `SCAN`, `KEYS` and `RANDOMKEY` inside a script. Unlike [ScanCommands], they read all their pages
-/// at once, and see the script's own writes. A user gets the keys that it may read.
+/// `SCAN`, `KEYS` and `RANDOMKEY` inside a script or a transaction. Unlike [ScanCommands], they read
+/// all their pages at once, and see its own writes. A user gets the keys that it may read.
 final class ScriptScans {
     /// Memory of a key in a reply without its bytes.
     private static final int KEY_BYTES = 48;

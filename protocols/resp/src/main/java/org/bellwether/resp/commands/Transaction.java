@@ -119,7 +119,8 @@ final class Transaction implements ReplyFormat {
     private static boolean needsProgram(List<RespRequest> all, KeyValueStore store) {
         var queued = all.stream().filter(each -> !(each.action() instanceof Action.Writes))
                 .toList();
-        if (queued.stream().anyMatch(each -> each.action() instanceof Action.RunsScript))
+        if (queued.stream()
+                .anyMatch(each -> each.action() instanceof Action.RunsScript || each.scans()))
             return true;
         return Capability.LOGGED_MESSAGES.isIn(store) && publishesInLog(queued)
                 || queued.stream().anyMatch(each -> isNewerRead(each, store));

@@ -170,13 +170,14 @@ public final class QueuedTransaction {
         reservation = null;
     }
 
-    private static void requireQueueable(RespRequest request) {
+    private void requireQueueable(RespRequest request) {
         var command = request.requireCommand();
         var denial = request.denial();
         if (denial != null) throw new CommandError(denial.error());
         var kind = command.rights().kind();
         if (kind == CommandKind.FLUSHALL) request.session().requireFlushallAllowed();
         if (kind == CommandKind.FLUSHDB) request.session().requireFlushdbAllowed();
+        if (request.scans() && Capability.SCANS_IN_TRANSACTIONS.isIn(server.store())) return;
         if (command.is(ServedCommand.Trait.NOT_IN_TRANSACTION)
                 || request.action() instanceof Action.Exclusive(var _, var queued)
                         && queued == null)

@@ -361,6 +361,11 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         }
     }
 
+    /// See [ServedCommand.Trait#SCANS].
+    public boolean scans() {
+        return command != null && command.is(ServedCommand.Trait.SCANS);
+    }
+
     /// Returns why the client may not run this request; null if it may.
     @Nullable
     public Denial denial() {

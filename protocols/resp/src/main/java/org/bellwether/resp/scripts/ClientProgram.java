@@ -66,6 +66,7 @@ public final class ClientProgram implements PoppingProgram {
             calls.add(scriptCall(command, arguments));
             hasScript = true;
         } else if (action instanceof Action.Reads || action instanceof Action.Writes
+                || request.scans()
                 || Capability.LOGGED_MESSAGES.isIn(store) && publishes(arguments)) {
             calls.add(new ProgramCode.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {

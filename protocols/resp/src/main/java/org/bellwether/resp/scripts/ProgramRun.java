@@ -162,6 +162,11 @@ final class ProgramRun implements ScriptContext {
                 answer.writeIn(this, arguments, out);
                 return;
             }
+            var inScript = command.inScript();
+            if (inScript != null) {
+                inScript.write(this, arguments, out);
+                return;
+            }
             var planner = Action.plannerOf(action);
             if (planner == null)
                 throw new IllegalArgumentException(command.name() + " has no plan");
