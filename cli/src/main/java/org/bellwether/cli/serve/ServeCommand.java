@@ -172,7 +172,7 @@ public final class ServeCommand implements Runnable {
     private boolean respPlain;
 
     @Option(names = "--resp-flush",
-            description = "Allow FLUSHALL and FLUSHDB, which delete every key of the cluster.")
+            description = "Allow FLUSHALL, which deletes the keys of all databases, and FLUSHDB. The setting allow-flushdb allows only FLUSHDB.")
     private boolean respFlush;
 
     @Option(names = "--resp-master-name", paramLabel = "NAME",

@@ -81,7 +81,7 @@ class OptionSourcesTest {
             assertEquals(variable + ": " + name.substring(2)
                     + ": expected true or false, got 'maybe'", refusal(Map.of(variable, "maybe")));
         }
-        assertEquals(List.of("--bootstrap", "--insecure", "--new", "--open-metrics",
+        assertEquals(List.of("--bootstrap", "--drop-in", "--insecure", "--new", "--open-metrics",
                 "--preferred-leader", "--rejoin", "--resp-all-masters",
                 "--resp-cluster-all-masters", "--resp-flush", "--standby"),
                 options.stream().sorted().toList());

@@ -81,11 +81,14 @@ class RespCommandsTest extends CommandFixture {
         expect("null", "GET a");
         try (var guarded = new FakeNode(RespConfig.DEFAULT, FakeNode.BOUNDS);
                 var other = guarded.connect()) {
-            var refusal = "-NOPERM FLUSHALL and FLUSHDB remove every key of the cluster; nodes"
-                    + " started with --resp-flush allow it";
+            var refusal = "-NOPERM FLUSHALL deletes the keys of all databases; nodes"
+                    + " started with `bell serve --resp-flush` allow it";
             other.say("SET a 1");
-            for (var line : List.of("FLUSHALL", "flushdb async", "FLUSHALL SYNC"))
+            for (var line : List.of("FLUSHALL", "FLUSHALL SYNC"))
                 assertEquals(refusal, other.say(line), line);
+            assertEquals("-NOPERM FLUSHDB deletes the keys of the selected database;"
+                    + " `bell config allow-flushdb yes` allows it for users with all keys",
+                    other.say("flushdb async"));
             assertEquals("-ERR syntax error", other.say("FLUSHALL NOW"));
             other.say("MULTI");
             assertEquals(refusal, other.say("FLUSHALL"));

@@ -131,7 +131,7 @@ class ArchitectureTest {
                     .uses("machine.call", "request", "node.loop", "transport", "machine",
                             "machine.keyspace", "api")
                     .outside(JDK),
-            module("node.log").uses("machine.keyspace")
+            module("node.log").uses("request").uses("machine.keyspace")
                     .uses("machine.call", "node.loop", "transport", "machine", "storage",
                             "log", "disk",
                             "raft", "api")
@@ -287,7 +287,7 @@ class ArchitectureTest {
                     .uses("resp.connection", "http", "frontend.tls", "frontend.security",
                             "frontend.connections", "node.config", "storage.rocksdb", "api")
                     .outside(JDK, "com.sun.management.."),
-            module("server.folder").uses("memory")
+            module("server.folder").uses("memory", "node.log")
                     .uses("server.config", "server.transport", "frontend.tls", "frontend.security",
                             "node.state", "node.config", "transport", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")

@@ -179,7 +179,7 @@ class PackageTest {
 
     /// The reader waits before `bell init` and after it, as the page says.
     private static String typeOnFirst(DebianMachines machines, String lines) throws Exception {
-        var init = "sudo bell init\n";
+        var init = "sudo bell init --drop-in\n";
         if (!lines.startsWith(init)) return machines.type(1, lines);
         for (int machine = 1; machine <= 3; machine++) {
             var service = machines.service(machine);
