@@ -27,9 +27,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.RespAddresses;
+import org.bellwether.api.Settings;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.NodeClient.Answer;
+import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.tls.ClientTls;
@@ -71,7 +73,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// The protocols that the nodes serve.
     private enum Service {
-        HTTP, REDIS, SECURE_REDIS, ETCD, SECURE_ETCD
+        HTTP, REDIS, SECURE_REDIS, DROP_IN, ETCD, SECURE_ETCD
     }
 
     /// How the JVMs of the nodes run.
@@ -146,6 +148,11 @@ public final class TestCluster implements AutoCloseable {
         return new TestCluster(dir, 3, 3, Mode.USUAL, Service.SECURE_REDIS, List.of(options));
     }
 
+    /// Like [#secureForFaults], with the settings of `--drop-in`.
+    public static TestCluster dropIn(Path dir) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.USUAL, Service.DROP_IN, List.of());
+    }
+
     /// Starts three nodes with ports for the clients of Redis and of etcd.
     public static TestCluster withEtcd(Path dir, String... options) throws StartException {
         return new TestCluster(dir, 3, 3, Mode.USUAL, Service.ETCD, List.of(options));
@@ -185,7 +192,8 @@ public final class TestCluster implements AutoCloseable {
         this.mode = mode;
         this.redis = service != Service.HTTP;
         this.etcd = service == Service.ETCD || service == Service.SECURE_ETCD;
-        this.secure = service == Service.SECURE_REDIS || service == Service.SECURE_ETCD;
+        this.secure = service == Service.SECURE_REDIS || service == Service.SECURE_ETCD
+                || service == Service.DROP_IN;
         this.room = room;
         this.firstPort = Ports.row((etcd ? 5 : 4) * room);
         this.options = options;
@@ -203,7 +211,8 @@ public final class TestCluster implements AutoCloseable {
         if (secure) {
             var initial = InitialSecurity.create(null, ADMIN_PASSWORD, true,
                     System.currentTimeMillis());
-            Bootstrap.createCluster(founders, founding, initial.settings());
+            Bootstrap.createCluster(founders, founding, initial.settings(),
+                    service == Service.DROP_IN ? DropInOption.SETTINGS : Settings.DEFAULT);
             ClientTls.recognising(initial.token().fingerprint()).configure(client);
         } else {
             Bootstrap.createCluster(founders);

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.NodeJs;
@@ -22,20 +21,35 @@ public final class ApplicationCluster implements AutoCloseable {
 
     private final TestCluster cluster;
     private final List<LoadBalancer> addresses = new ArrayList<>();
+    private final List<LoadBalancer> nodeAddresses = new ArrayList<>();
     private final List<BellProcess> programs = new ArrayList<>();
 
-    ApplicationCluster(Path dir) throws StartException {
-        this(TestCluster.withRedis(dir));
+    /// Starts a secure cluster with `--drop-in`, whose programs run as the [ApplicationUser].
+    ///
+    /// @param settings names and values for `bell config`
+    static ApplicationCluster ofManual(Path dir, String... settings) throws Exception {
+        var cluster = TestCluster.dropIn(dir);
+        try {
+            return new ApplicationCluster(cluster, new ApplicationUser(cluster, dir, settings));
+        } catch (Exception | AssertionError failed) {
+            cluster.close();
+            throw failed;
+        }
     }
 
     /// @param cluster closed with this object
     ApplicationCluster(TestCluster cluster) {
+        this(cluster, LoadBalancer.Dialer.PLAIN);
+    }
+
+    private ApplicationCluster(TestCluster cluster, LoadBalancer.Dialer dialer) {
         this.cluster = cluster;
         cluster.nodes().forEach(cluster::awaitReady);
         for (int node : cluster.nodes()) {
             addresses.add(new LoadBalancer(Stream
                     .concat(Stream.of(node), cluster.others(node).stream()).map(cluster::resp)
-                    .toList()));
+                    .toList(), dialer));
+            nodeAddresses.add(new LoadBalancer(List.of(cluster.resp(node)), dialer));
         }
     }
 
@@ -58,10 +72,9 @@ public final class ApplicationCluster implements AutoCloseable {
         return addresses.stream().map(LoadBalancer::port).toList();
     }
 
-    /// Returns the nodes' own ports, which lead nowhere while their node is down.
+    /// Returns a port for each node, which leads nowhere while that node is down.
     List<String> nodePorts() {
-        return cluster.nodes().stream().map(node -> Integer.toString(cluster.resp(node).port()))
-                .toList();
+        return nodeAddresses.stream().map(LoadBalancer::port).toList();
     }
 
     /// Starts a program, which runs until the cluster is closed.
@@ -79,7 +92,7 @@ public final class ApplicationCluster implements AutoCloseable {
                 .map(line -> line.substring(beginning.length()));
     }
 
-    /// Connects to a node that runs.
+    /// Connects to a node that runs, in a cluster without users.
     Jedis connect(int database) {
         int node = cluster.nodes().stream().filter(cluster::isRunning).findFirst().orElseThrow();
         var address = cluster.resp(node);
@@ -116,7 +129,7 @@ public final class ApplicationCluster implements AutoCloseable {
 
     /// Returns the errors that the programs have reported and that a failover does not explain.
     List<String> refusals() {
-        return complaints().lines().filter(line -> line.matches(".*\\b(ERR|WRONGTYPE) .*"))
+        return complaints().lines().filter(line -> line.matches(".*\\b(ERR|WRONGTYPE|NOPERM) .*"))
                 .toList();
     }
 
@@ -134,6 +147,8 @@ public final class ApplicationCluster implements AutoCloseable {
                 .forEach(System.out::println);
         programs.forEach(BellProcess::close);
         for (var address : addresses)
+            address.close();
+        for (var address : nodeAddresses)
             address.close();
         cluster.close();
     }

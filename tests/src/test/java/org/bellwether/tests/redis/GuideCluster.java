@@ -45,7 +45,7 @@ final class GuideCluster implements AutoCloseable {
     }
 
     void create() {
-        var first = serve(1, "bell serve --new --listen " + Machines.address(1));
+        var first = serve(1, "bell serve --new --drop-in --listen " + Machines.address(1));
         first.awaitLine("serving");
         passwords.put("admin", lastWord(first.awaitLine("  user admin, password ")));
         var join = first.awaitLine("    " + SecurityOptions.TOKEN);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,8 +46,10 @@ class JobQueuesTest {
     private int requests;
 
     @BeforeEach
-    void start() throws Exception {
-        cluster = new ApplicationCluster(dir);
+    void start(TestInfo test) throws Exception {
+        cluster = test.getDisplayName().startsWith("withoutRedelivery")
+                ? ApplicationCluster.ofManual(dir, "redeliver-all", "no")
+                : ApplicationCluster.ofManual(dir);
     }
 
     @AfterEach

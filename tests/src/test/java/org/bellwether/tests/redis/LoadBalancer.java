@@ -24,9 +24,22 @@ public final class LoadBalancer implements AutoCloseable {
 
     private final ServerSocket listener;
     private final List<Address> nodes;
+    private final Dialer dialer;
     private final AtomicInteger unansweredPops = new AtomicInteger();
 
+    /// Opens a connection on which a client can send its first command.
+    interface Dialer {
+        Dialer PLAIN = node -> new Socket(node.host(), node.port());
+
+        Socket dial(Address node) throws IOException;
+    }
+
     public LoadBalancer(List<Address> nodes) {
+        this(nodes, Dialer.PLAIN);
+    }
+
+    LoadBalancer(List<Address> nodes, Dialer dialer) {
+        this.dialer = dialer;
         this.nodes = nodes;
         try {
             this.listener = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
@@ -75,7 +88,7 @@ public final class LoadBalancer implements AutoCloseable {
     private Socket connect() throws IOException {
         for (var node : nodes) {
             try {
-                return new Socket(node.host(), node.port());
+                return dialer.dial(node);
             } catch (IOException dead) {
                 // The next node may be alive.
             }

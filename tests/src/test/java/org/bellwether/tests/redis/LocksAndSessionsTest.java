@@ -48,7 +48,7 @@ class LocksAndSessionsTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new ApplicationCluster(dir);
+        cluster = ApplicationCluster.ofManual(dir);
     }
 
     @AfterEach

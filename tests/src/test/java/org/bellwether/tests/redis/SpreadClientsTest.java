@@ -17,7 +17,7 @@ class SpreadClientsTest {
     void socketIoAndBullMqSeeAllTheirPeersAfterARestartOfEachNode(@TempDir Path dir)
             throws Exception {
         var command = ApplicationCluster.node("spread.js");
-        try (var cluster = new ApplicationCluster(dir)) {
+        try (var cluster = ApplicationCluster.ofManual(dir)) {
             var program = cluster.start(command, cluster.nodePorts().toArray(String[]::new));
             program.awaitLine("ready");
             program.type("start");
