@@ -130,9 +130,13 @@ class DropInImageTest {
     void debiansConfigurationKeepsTheNodeOnLoopback() throws Exception {
         var file = Files.writeString(dir.resolve("redis.conf"),
                 Files.readString(Path.of("/etc/redis/redis.conf")));
-        var redis = startHealthy(1, List.of(volume(1), "--volume=" + file + ":/data/redis.conf:ro"),
-                "/data/redis.conf", "--dir", "/data");
+        // As with Redis, the file's `dir` must exist and belong to the server's user.
+        var data = Files.setAttribute(Files.createDirectory(dir.resolve("lib")), "unix:uid", 999);
+        var redis = startHealthy(1, List.of("--volume=" + data + ":/var/lib/redis",
+                "--volume=" + file + ":/data/redis.conf:ro"), "/data/redis.conf");
         assertEquals("OK", redis.shell("redis-cli set job waiting"));
+        assertContains("waiting",
+                redis.shell("BELLWETHER_DIR=/var/lib/redis/bellwether bell get job"));
         assertContains("Connection refused", ask(1, "get job || true"));
     }
 
