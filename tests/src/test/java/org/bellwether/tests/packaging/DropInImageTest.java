@@ -91,7 +91,8 @@ class DropInImageTest {
         var dump = machines.folder(1).resolve("dump.rdb");
         var original = Files.copy(dump, dir.resolve("original.rdb"));
         var killed = start(1, List.of(volume(1)));
-        Await.until(killed::log, () -> Files.exists(dump.resolveSibling("bellwether.import/node/tables")));
+        Await.until(killed::log,
+                () -> Files.exists(dump.resolveSibling("bellwether.import/node/tables")));
         killed.kill();
         assertFalse(Files.exists(dump.resolveSibling("bellwether")), killed::log);
 
@@ -164,15 +165,16 @@ class DropInImageTest {
 
     /// Asks each port of the first machine for the key `job`, in RESP and HTTP, plain and in TLS.
     private void assertEveryPortNeedsALogin() throws Exception {
-        var replies = machines.shell(1, """
-                for at in $(ss -Hltn | awk '{ print $4 }' | sed -E 's/^\\*/127.0.0.1/; s/\\[::ffff:(.*)]/\\1/'); do
-                  for scheme in redis rediss; do
-                    timeout 10 redis-cli --insecure -u "$scheme://$at" get job || true
-                  done
-                  for scheme in http https; do
-                    curl -ski --noproxy '*' -m 10 "$scheme://$at/v1/kv/job" || true
-                  done
-                done""");
+        var replies = machines.shell(1,
+                """
+                        for at in $(ss -Hltn | awk '{ print $4 }' | sed -E 's/^\\*/127.0.0.1/; s/\\[::ffff:(.*)]/\\1/'); do
+                          for scheme in redis rediss; do
+                            timeout 10 redis-cli --insecure -u "$scheme://$at" get job || true
+                          done
+                          for scheme in http https; do
+                            curl -ski --noproxy '*' -m 10 "$scheme://$at/v1/kv/job" || true
+                          done
+                        done""");
         assertContains("NOAUTH", replies);
         assertContains(" 401", replies);
         assertFalse(replies.contains("waiting"), replies);
