@@ -101,7 +101,7 @@ class DropInImageTest {
         assertEquals(-1, Files.mismatch(original, dump));
 
         assertEquals("OK", ask(1, "set written later"));
-        goBack(redis, "dump.rdb");
+        goBack(redis);
         assertEquals("200001\nlater", runRedis("", "dbsize", "get written"));
     }
 
@@ -123,7 +123,7 @@ class DropInImageTest {
                 "sh", "-c", "redis-server --appendonly yes --requirepass \"$PASSWORD\"");
         redis.awaitShell("redis-cli -a \"$PASSWORD\" ping | grep -q PONG");
         assertEquals("waiting", ask(1, LOGIN + "getset job done"));
-        goBack(redis, "appendonly.aof");
+        goBack(redis);
         assertEquals("done", runRedis("--appendonly yes", "get job"));
     }
 
@@ -181,12 +181,11 @@ class DropInImageTest {
     }
 
     /// Leaves the volume as the manual's way back to Redis does.
-    private void goBack(DropInContainer redis, String file) throws IOException {
+    private void goBack(DropInContainer redis) throws IOException {
         redis.shell("bell export export.rdb");
         redis.stop();
         var page = Files.readString(Path.of("../docs/coming-from-redis.md"));
-        var script = page.replaceFirst("(?s).*compose run --rm redis sh -c '([^']*)'.*", "$1")
-                .replaceFirst("dump.rdb$", file);
+        var script = page.replaceFirst("(?s).*compose run --rm redis sh -c '([^']*)'.*", "$1");
         var move = start(1, List.of(volume(1)), "sh", "-c", script);
         assertEquals(0, move.awaitExit(), move::log);
     }
