@@ -1,14 +1,17 @@
 package org.bellwether.cli.standin;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Setting;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.resp.connection.NetworkReach;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +27,11 @@ final class RedisOptions {
     private final Path dir;
     private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
     private final Map<String, Directive> ignored = new TreeMap<>();
+    private final List<Directive> users = new ArrayList<>();
     private int port = 6379;
     private @Nullable Directive bind;
     private boolean protectedMode;
-    private @Nullable PortPassword password;
+    private Bytes password = Bytes.EMPTY;
     private String dbfilename = "dump.rdb";
     private boolean appendonly;
     private String appendfilename = "appendonly.aof";
@@ -39,6 +43,8 @@ final class RedisOptions {
         dir = reader.dir();
         protectedMode = protectedByDefault;
         reader.directives().forEach(this::apply);
+        users.stream().filter(user -> !restatesPassword(user))
+                .forEach(ForeignOptions::requireHarmless);
         ignored.values().forEach(ForeignOptions::requireHarmless);
         if (port == 0) throw new Failure(Exit.USAGE, "port 0 leaves clients no way to connect");
     }
@@ -49,6 +55,7 @@ final class RedisOptions {
             case "bind" -> bind = directive;
             case "protected-mode" -> protectedMode = directive.isYes();
             case "requirepass" -> password = passwordOf(directive);
+            case "user" -> users.add(directive);
             case "dbfilename" -> dbfilename = fileNameOf(directive);
             case "appendonly" -> appendonly = directive.isYes();
             case "appendfilename" -> appendfilename = fileNameOf(directive);
@@ -75,13 +82,22 @@ final class RedisOptions {
         settings.put(setting, setting.parse(directive.text()));
     }
 
-    private static @Nullable PortPassword passwordOf(Directive directive) {
+    /// Whether this is the line that `CONFIG REWRITE` adds to the file of a Redis without ACLs.
+    private boolean restatesPassword(Directive user) {
+        var login = password.length() == 0
+                ? "nopass"
+                : "#" + PasswordHash.digest(password.toArray());
+        return user.list().stream().filter(word -> !word.equals("sanitize-payload")).toList()
+                .equals(List.of("default", "on", login, "~*", "&*", "+@all"));
+    }
+
+    private static Bytes passwordOf(Directive directive) {
         var value = directive.value();
         if (value.length() > Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX) {
             throw directive.refusal("clients can send at most "
                     + Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX + " bytes with AUTH");
         }
-        return value.length() == 0 ? null : new PortPassword(List.of(value));
+        return value;
     }
 
     private static String fileNameOf(Directive directive) {
@@ -110,7 +126,7 @@ final class RedisOptions {
 
     @Nullable
     PortPassword password() {
-        return password;
+        return password.length() == 0 ? null : new PortPassword(List.of(password));
     }
 
     Map<Setting, String> settings() {

@@ -110,6 +110,20 @@ class RedisConfTest {
     }
 
     @Test
+    void theUserThatConfigRewriteSavesIsAccepted_ifItAgreesWithRequirepass() throws IOException {
+        var open = save("open.conf", "user default on nopass sanitize-payload ~* &* +@all");
+        var closed = save("closed.conf", "user default on #"
+                + "30c952fab122c3f9759f02a6d95c3758b246b4fee239957b2d4fee46e26170c4 ~* &* +@all");
+
+        assertNull(parse(open).password());
+        assertEquals(PortPassword.of("pw"), parse(closed, "--requirepass", "pw").password());
+        assertThrows(Failure.class, () -> parse(closed));
+        assertThrows(Failure.class, () -> parse(closed, "--requirepass", "other"));
+        assertThrows(Failure.class, () -> parse(closed, "--include", open));
+        assertThrows(Failure.class, () -> parse("--user default on nopass ~* &* +@all -keys"));
+    }
+
+    @Test
     void protectedModeIsOnUntilAnOptionTurnsItOff() {
         assertTrue(parse("--bind", "*").reach().isProtected());
         assertFalse(parse("--protected-mode", "no").reach().isProtected());
