@@ -10,7 +10,7 @@ import org.bellwether.redis.command.CommandSpec;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
-/// The uses of `CONFIG` that [Setting#ALLOW_APP_CONFIG] opens to applications. No parameter holds a
+/// The commands that [Setting#ALLOW_APP_CONFIG] opens to applications. No parameter holds a
 /// secret, but some name prefixes of keys, so the user needs all keys.
 final class AppConfigRights {
     private AppConfigRights() {}
@@ -23,7 +23,27 @@ final class AppConfigRights {
                     && arguments.is(2, Setting.NOTIFY_KEYSPACE_EVENTS.word());
             default -> false;
         };
-        return isHarmless && access.allowsAll(Right.READ, Bytes.EMPTY)
+        return isHarmless && hasAllKeys(access);
+    }
+
+    /// Decides on the other commands of administrators. With the setting, an application may empty
+    /// the script cache, which clients fill again, and read the slow log, which shows keys and messages.
+    static @Nullable Denial denialOfAdministration(CommandSpec spec, Access access,
+            Settings settings) {
+        var denial = Denial.ofCommand(spec.name());
+        if (!settings.isOn(Setting.ALLOW_APP_CONFIG) || !hasAllKeys(access)) return denial;
+        boolean isHarmless = switch (spec.name()) {
+            case "script|flush" -> access.allows(CommandKind.SCRIPTING);
+            case "slowlog|get", "slowlog|len" -> access.allowsAll(Right.CHANNEL, Bytes.EMPTY);
+            default -> false;
+        };
+        if (isHarmless) return null;
+        return new Denial(Denial.Kind.COMMAND, denial.text()
+                + "; log in as an administrator, which `bell user add NAME --admin` creates");
+    }
+
+    private static boolean hasAllKeys(Access access) {
+        return access.allowsAll(Right.READ, Bytes.EMPTY)
                 && access.allowsAll(Right.WRITE, Bytes.EMPTY) && !isRestricted(access);
     }
 

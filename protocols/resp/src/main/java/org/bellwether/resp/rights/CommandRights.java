@@ -81,6 +81,8 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
         boolean isAllowed = allowsCommand(access) || permission.subscribesToSentinel(arguments);
         if (!isAllowed && AppConfigRights.covers(spec, access, arguments))
             return AppConfigRights.denial(spec, context.settings());
+        if (!isAllowed && permission == Permission.ADMIN)
+            return AppConfigRights.denialOfAdministration(spec, access, context.settings());
         if (!isAllowed || permission == Permission.ANY_WRITE && !access.mayWriteAnyKey())
             return Denial.ofCommand(spec.name());
         return permission.refusedChannel(access, arguments) == null ? null : Denial.CHANNELS;
