@@ -27,6 +27,11 @@ import picocli.CommandLine.Parameters;
 public final class RedisServerCommand implements Runnable {
     /// Redis's official image is built with another default than Redis itself.
     private static final String PROTECTED_MODE_DEFAULT = "BELLWETHER_PROTECTED_MODE_DEFAULT";
+    /// An empty `requirepass` is no consent, because Compose passes that for an unset variable.
+    private static final String ALLOW_EMPTY_PASSWORD = "BELLWETHER_ALLOW_EMPTY_PASSWORD";
+    static final String PASSWORD_NEEDED = "without a password, this node would open all keys of its"
+            + " cluster. Set requirepass on every node, or, to start without it, set "
+            + ALLOW_EMPTY_PASSWORD + "=yes";
 
     @Parameters(paramLabel = "ARGUMENT",
             description = "An optional redis.conf, followed by options such as --requirepass PASSWORD.")
@@ -58,8 +63,13 @@ public final class RedisServerCommand implements Runnable {
                 !SavedText.keyword(mode).equals("no"));
         var reach = options.reach();
         var resp = new Address(reach.host().getHostAddress(), options.port());
-        ServeCommand.parse(serveArguments(options, resp, variables))
-                .run(new StandInSteps(options, reach));
+        var consent = Objects.requireNonNullElse(variables.remove(ALLOW_EMPTY_PASSWORD), "no");
+        var serve = serveArguments(options, resp, variables);
+        boolean mayHavePeers = options.password() != null || has(serve, "--resp-password-file")
+                || List.of("yes", "true").contains(SavedText.keyword(consent));
+        if (!mayHavePeers && (has(serve, "--join") || has(serve, "--listen")))
+            throw new Failure(Exit.USAGE, PASSWORD_NEEDED);
+        ServeCommand.parse(serve).run(new StandInSteps(options, reach, mayHavePeers));
     }
 
     private static List<String> serveArguments(RedisOptions options, Address resp,

@@ -14,15 +14,18 @@ import org.slf4j.LoggerFactory;
 /// Starts a node in the place of a Redis server.
 ///
 /// Its cluster is secure even without a password, and only the Redis ports waive the login then. So
-/// a password can come and go between starts, and other nodes can join at any time.
+/// a password can come and go between starts. A node cannot see the passwords of its peers, so one
+/// with peers needs a password, or the operator's consent to go without.
 final class StandInSteps implements StartSteps {
     private final RedisOptions options;
     private final NetworkReach reach;
+    private final boolean mayHavePeers;
     private boolean isAlone;
 
-    StandInSteps(RedisOptions options, NetworkReach reach) {
+    StandInSteps(RedisOptions options, NetworkReach reach, boolean mayHavePeers) {
         this.options = options;
         this.reach = reach;
+        this.mayHavePeers = mayHavePeers;
     }
 
     @Override
@@ -60,7 +63,8 @@ final class StandInSteps implements StartSteps {
     @Override
     public @Nullable String refusalOf(FolderCluster cluster) {
         isAlone = cluster.isAlone();
-        if (cluster.isSecure()) return null;
+        if (cluster.isSecure())
+            return isAlone || mayHavePeers ? null : RedisServerCommand.PASSWORD_NEEDED;
         return options.nodeDir() + " holds an insecure cluster, whose other ports need no login."
                 + " Start it with `bell serve`, and run `bell secure` and `bell secure --require`";
     }

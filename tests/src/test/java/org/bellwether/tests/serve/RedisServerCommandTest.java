@@ -15,6 +15,7 @@ import java.util.Map;
 import org.bellwether.cli.Typed;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.Machines;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 @Tag("integration")
 class RedisServerCommandTest {
     private static final String PASSWORD = "p ~w";
+    private static final String NO_PASSWORD = "BELLWETHER_ALLOW_EMPTY_PASSWORD=yes";
 
     @TempDir
     Path dir;
@@ -70,7 +72,54 @@ class RedisServerCommandTest {
             client.auth(PASSWORD);
             assertEquals(Map.of("maxmemory", "0"), client.configGet("maxmemory"));
             assertFalse(node.text().contains(PASSWORD), node::text);
+            becomeAdministrator(client);
             joinAndRead();
+        }
+    }
+
+    private void becomeAdministrator(Jedis client) {
+        client.info();
+        client.lastsave();
+        client.clientList();
+        client.functionLoad("#!lua name=app\nredis.register_function('f', function() end)");
+        client.scriptFlush();
+        client.slowlogGet();
+        var refusal = assertThrows(JedisDataException.class,
+                () -> client.configSet("maxmemory-policy", "allkeys-lru"));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("`bell user add NAME --admin`"));
+        Typed.run(0, "user", "add", "default", "--admin", "--node", http);
+        client.auth(PASSWORD);
+        client.configSet("maxmemory-policy", "allkeys-lru");
+        Typed.run(0, "user", "remove", "default", "--node", http);
+    }
+
+    @Test
+    void aNodeWithoutAPasswordNeitherJoinsNorListensForPeers() throws IOException {
+        assertNeedsPassword(port, List.of("BELLWETHER_JOIN=" + http));
+        assertNeedsPassword(port, List.of("BELLWETHER_LISTEN=127.0.0.1"));
+        assertFalse(Files.exists(dir.resolve("n" + port + "/bellwether")));
+    }
+
+    /// The empty password is what Compose passes for an unset variable.
+    private void assertNeedsPassword(int firstPort, List<String> variables) throws IOException {
+        try (var node = start(firstPort, variables, "--requirepass", "")) {
+            Await.until(node::text, () -> !node.isAlive() || node.text().contains("serving"));
+            assertFalse(node.isAlive(), node::text);
+            assertNotEquals(0, node.awaitExit());
+            assertTrue(node.text().contains(NO_PASSWORD), node::text);
+        }
+    }
+
+    @Test
+    void protectedModeServesOnlyLoopback() throws Exception {
+        var request = "exec 3<>/dev/tcp/%s/6379; echo 'INCR k' >&3; head -1 <&3";
+        try (var machines = new Machines(dir, 2)) {
+            machines.start(1,
+                    "bell redis-server --dir " + Files.createDirectories(machines.folder(1)))
+                    .awaitLine("serving");
+            var refusal = machines.shell(2, request.formatted(Machines.address(1)));
+            assertTrue(refusal.startsWith("-DENIED"), refusal);
+            assertEquals(":1", machines.shell(1, request.formatted("127.0.0.1")).strip());
         }
     }
 
@@ -82,6 +131,11 @@ class RedisServerCommandTest {
             client.auth(PASSWORD);
             assertEquals("v", client.get("k"));
             assertEquals(Map.of("slowlog-max-len", "7"), client.configGet("slowlog-max-len"));
+        }
+        assertNeedsPassword(port + 3, List.of());
+        try (var node = start(port + 3, List.of(NO_PASSWORD));
+                var client = connect(node, port + 3)) {
+            assertEquals("PONG", client.ping());
         }
     }
 }
