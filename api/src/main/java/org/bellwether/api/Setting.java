@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 public enum Setting {
     /// Maximum number of entries in each node's `ACL LOG`.
     ACLLOG_MAX_LEN("128", text -> number(text, 0, 10_000)),
-    /// Whether a user with access to all keys may run `CONFIG GET` and
-    /// `CONFIG SET notify-keyspace-events`: `yes` or `no`.
+    /// Whether a user with access to all keys may run `CONFIG GET`,
+    /// `CONFIG SET notify-keyspace-events`, `SLOWLOG GET`, `SLOWLOG LEN` and `SCRIPT FLUSH`:
+    /// `yes` or `no`.
     ALLOW_APP_CONFIG("no", Setting::yesOrNo),
     /// Whether a user with write access to all keys may run `FLUSHDB`: `yes` or `no`. A node with
     /// `--resp-flush` always allows it.
