@@ -94,7 +94,7 @@ public final class StatusCommand implements Runnable {
             System.out.println(status.rules().advice());
         if (status.hasAuthority()) {
             System.out.println(status.security().equals("required")
-                    ? "security: TLS and a login are required"
+                    ? "security: TLS and a login are required, unless a Redis port waives them"
                     : "security: TLS and a login are optional; `bell secure --require` changes that");
         }
         for (var warning : status.warnings())

@@ -1,12 +1,18 @@
 package org.bellwether.cli.standin;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
 import org.bellwether.cli.serve.StartSteps;
 import org.bellwether.resp.connection.NetworkReach;
 import org.bellwether.resp.connection.RespConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.FolderCluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -17,10 +23,18 @@ import org.slf4j.LoggerFactory;
 /// a password can come and go between starts. A node cannot see the passwords of its peers, so one
 /// with peers needs a password, or the operator's consent to go without.
 final class StandInSteps implements StartSteps {
+    /// After this time without a quorum the ports open, because an operator needs them for the repair.
+    private static final Duration QUORUM_WAIT = Duration.ofSeconds(30);
+    /// A new member must first receive all data.
+    private static final Duration JOIN_WAIT = Duration.ofMinutes(10);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+
     private final RedisOptions options;
     private final NetworkReach reach;
     private final boolean mayHavePeers;
     private boolean isAlone;
+    private boolean isNewMember;
 
     StandInSteps(RedisOptions options, NetworkReach reach, boolean mayHavePeers) {
         this.options = options;
@@ -57,6 +71,7 @@ final class StandInSteps implements StartSteps {
 
     @Override
     public void prepareFolder(boolean joins, FirstNode first) throws StartException {
+        isNewMember = joins && !Bootstrap.isNode(options.nodeDir());
         new RedisVolume(options.files(), options.nodeDir()).prepare(joins, first::createIn);
     }
 
@@ -71,6 +86,18 @@ final class StandInSteps implements StartSteps {
 
     @Override
     public void beforeClients(KeyValueClient store) throws IOException {
+        awaitReads(store);
         new OptionSettings(options.nodeDir(), options.settings()).apply(store, isAlone);
+    }
+
+    /// Health checks and clients take an open port for a node that can serve them.
+    private void awaitReads(KeyValueClient store) {
+        long deadlineNanos = System.nanoTime() + (isNewMember ? JOIN_WAIT : QUORUM_WAIT).toNanos();
+        while (System.nanoTime() - deadlineNanos < 0) {
+            var outcome = store.read(new Read.Size(), Consistency.LINEARIZABLE, READ_TIMEOUT)
+                    .join();
+            if (outcome instanceof Outcome.Applied) return;
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
     }
 }

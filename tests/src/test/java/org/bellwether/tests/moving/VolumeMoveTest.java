@@ -55,8 +55,6 @@ class VolumeMoveTest {
                 try (var node = new Jedis("127.0.0.1", port, Await.TIMEOUT_MILLIS)) {
                     node.auth("secret");
                     assertEquals("a", node.get("session"));
-                    // The comparison finds the databases in INFO, which lags just after a start.
-                    Await.until("INFO", () -> node.info("keyspace").contains("db3"));
                     assertSame(source, node);
                     assertEquals(1, node.del("set"));
                     handBack(dir, format);

@@ -129,11 +129,12 @@ class RedisServerCommandTest {
         try (var node = start(port + 3, List.of(token, "BELLWETHER_JOIN=" + http), "--requirepass",
                 PASSWORD, "--slowlog-max-len", "7"); var client = connect(node, port + 3)) {
             client.auth(PASSWORD);
+            assertTrue(client.info("keyspace").contains("db0"), "the port opens with all data");
             assertEquals("v", client.get("k"));
             assertEquals(Map.of("slowlog-max-len", "7"), client.configGet("slowlog-max-len"));
         }
         assertNeedsPassword(port + 3, List.of());
-        try (var node = start(port + 3, List.of(NO_PASSWORD));
+        try (var node = start(port + 3, List.of(NO_PASSWORD, "BELLWETHER_JOIN=" + http));
                 var client = connect(node, port + 3)) {
             assertEquals("PONG", client.ping());
         }
