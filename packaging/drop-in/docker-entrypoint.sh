@@ -12,7 +12,8 @@ esac
 # capabilities to change its user.
 if [[ "$EUID" = 0 && "$1" =~ ^(redis-server|bell)$ ]] && "${as_redis[@]}" true 2>/dev/null; then
   # Docker creates a missing bind mount for root. A read-only file in it is no reason to stop.
-  find /data ! -user redis -exec chown -h redis {} + || true
+  # The volume of the other image is refused, and must keep its owner.
+  [ -e /data/log/ballot ] || find /data ! -user redis -exec chown -h redis {} + || true
   set -- "${as_redis[@]}" "$@"
 fi
 exec "$@"
