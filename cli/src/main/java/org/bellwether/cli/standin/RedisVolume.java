@@ -17,6 +17,7 @@ import org.bellwether.disk.Folders;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.DataFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,9 +58,12 @@ final class RedisVolume {
     void prepare(boolean joins, Creation creation) throws StartException {
         try {
             if (Files.exists(staging)) deleteInterruptedImport();
-            if (Bootstrap.isNode(nodeDir))
+            if (Bootstrap.isNode(nodeDir)) {
                 requireUnchanged();
-            else if (joins)
+                return;
+            }
+            requireNoOtherNode();
+            if (joins)
                 requireNothingToImport();
             else
                 importIfAny(creation);
@@ -80,8 +84,19 @@ final class RedisVolume {
         throw new StartException("""
                 Redis's files in %s have changed or appeared since this node was created: %s. To \
                 keep the node's data, delete these files or move them elsewhere. To import Redis's \
-                data in its place, move %s elsewhere; the node's own writes are then left behind"""
+                data into a new cluster, stop any other nodes of this one, and move %s elsewhere; \
+                the node's own writes are then left behind"""
                 .formatted(files.dir(), String.join(", ", changed), nodeDir));
+    }
+
+    /// The image for `bell serve` keeps its node directly in the volume. [Bootstrap#isNode] would
+    /// lock `log`, which here may be anybody's file or directory.
+    private void requireNoOtherNode() throws StartException {
+        if (!Files.exists(files.dir().resolve(DataFolder.LOG).resolve("ballot"))) return;
+        throw new StartException("""
+                %s is the data directory of a node. Start that node with `bell serve`, or move its \
+                files into %s. To start a new node, use another directory"""
+                .formatted(files.dir(), nodeDir));
     }
 
     private void requireNothingToImport() throws IOException, StartException {

@@ -121,7 +121,15 @@ class RedisVolumeTest {
     }
 
     @Test
+    void refusesToStartEmptyInTheDirectoryOfANode() throws StartException {
+        create(dir);
+        assertNothingImported("`bell serve`", this::prepare);
+        assertNothingImported("`bell serve`", () -> volume(true).prepare(true, this::create));
+    }
+
+    @Test
     void startsEmptyBesideOtherFiles() throws StartException {
+        write("log", "Ready to accept connections");
         write("redis.conf", "appendonly yes");
         write("temp-17.rdb", "REDIS0010");
         prepare();
