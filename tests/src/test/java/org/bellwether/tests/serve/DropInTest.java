@@ -28,6 +28,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.util.SafeEncoder;
 
 /// The option `--drop-in` in each way to create a cluster, and what it allows applications.
 @Tag("integration")
@@ -67,9 +68,15 @@ class DropInTest {
                 "~* +@all -@dangerous", "~* +@all -config -flushdb")) {
             var limited = withRules(admin, rules);
             assertRefused("NOPERM", limited::flushDB);
+            assertThrows(JedisDataException.class, () -> limited.eval("redis.call('flushdb')"));
             assertRefused("NOPERM", () -> limited.configGet("*"));
             assertRefused("NOPERM", () -> limited.configSet(EVENTS, ""));
         }
+
+        admin.set("shop:1", "1");
+        var shop = withRules(admin, "%R~shop:* +@all -@admin -@scripting");
+        assertEquals("[[shop:1], [0, [shop:1]], shop:1]",
+                transaction(shop, "KEYS *", "SCAN 0", "RANDOMKEY"));
 
         admin.configSet(Map.of("allow-flushdb", "no", "allow-app-config", "no"));
         assertRefused("`bell config allow-flushdb yes`", app::flushDB);
@@ -181,14 +188,14 @@ class DropInTest {
         return logIn("other");
     }
 
-    private static void transaction(Jedis client, String... lines) {
+    private static String transaction(Jedis client, String... lines) {
         client.sendCommand(Protocol.Command.MULTI);
         for (var line : lines) {
             var words = line.split(" ", -1);
             client.sendCommand(Protocol.Command.valueOf(words[0]),
                     Arrays.copyOfRange(words, 1, words.length));
         }
-        client.sendCommand(Protocol.Command.EXEC);
+        return SafeEncoder.encodeObject(client.sendCommand(Protocol.Command.EXEC)).toString();
     }
 
     private static String presets(Jedis client) {
