@@ -254,7 +254,8 @@ final class AtomicWrite implements Draft {
     private Outcome performStep(Step step) {
         work.add(STEP_STEPS);
         var outcome = switch (step) {
-            case Command.Plain command -> change(command, (_, it) -> followTakes().perform(it, false));
+            case Command.Plain command ->
+                change(command, (_, it) -> followTakes().perform(it, false));
             case Read.Plain read -> {
                 entry.onStep(read);
                 followTakes().onRead(read);
