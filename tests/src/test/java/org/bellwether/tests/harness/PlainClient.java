@@ -26,16 +26,18 @@ public interface PlainClient extends AutoCloseable {
     void close();
 
     static RedisClient jedis(Address server) {
+        return jedis(server, DefaultJedisClientConfig.builder());
+    }
+
+    static RedisClient jedis(Address server, DefaultJedisClientConfig.Builder config) {
         return RedisClient.builder().hostAndPort(new HostAndPort(server.host(), server.port()))
-                .clientConfig(DefaultJedisClientConfig.builder().timeoutMillis(PATIENCE_MILLIS)
-                        .build())
-                .build();
+                .clientConfig(config.timeoutMillis(PATIENCE_MILLIS).build()).build();
     }
 
     /// Returns a client that caches the values it reads (`CLIENT TRACKING`).
-    static RedisClient jedisWithCache(Address server) {
+    static RedisClient jedisWithCache(Address server, DefaultJedisClientConfig.Builder config) {
         return RedisClient.builder().hostAndPort(new HostAndPort(server.host(), server.port()))
-                .clientConfig(DefaultJedisClientConfig.builder().timeoutMillis(PATIENCE_MILLIS)
+                .clientConfig(config.timeoutMillis(PATIENCE_MILLIS)
                         .protocol(RedisProtocol.RESP3).build())
                 .cacheConfig(CacheConfig.builder().build()).build();
     }
@@ -58,12 +60,11 @@ public interface PlainClient extends AutoCloseable {
     }
 
     static StatefulRedisConnection<String, String> lettuce(io.lettuce.core.RedisClient library,
-            Address server) {
+            RedisURI.Builder server) {
         library.setOptions(ClientOptions.builder()
                 // Otherwise a command waits until its server is back, and is sent again.
                 .autoReconnect(false).build());
-        return library.connect(RedisURI.Builder.redis(server.host(), server.port())
-                .withTimeout(Duration.ofMillis(PATIENCE_MILLIS)).build());
+        return library.connect(server.withTimeout(Duration.ofMillis(PATIENCE_MILLIS)).build());
     }
 
     record OfLettuce(StatefulRedisConnection<String, String> connection) implements PlainClient {

@@ -149,8 +149,18 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Like [#secureForFaults], with the settings of `--drop-in`.
-    public static TestCluster dropIn(Path dir) throws StartException {
-        return new TestCluster(dir, 3, 3, Mode.USUAL, Service.DROP_IN, List.of());
+    public static TestCluster dropIn(Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.USUAL, Service.DROP_IN, List.of(options));
+    }
+
+    /// Like [#dropIn], but steady.
+    public static TestCluster steadyDropIn(Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.STEADY, Service.DROP_IN, List.of(options));
+    }
+
+    /// Like [#dropIn], with the heap for the largest writes, and the optimizing compiler.
+    public static TestCluster largeDropIn(Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.LARGE, Service.DROP_IN, List.of(options));
     }
 
     /// Starts three nodes with ports for the clients of Redis and of etcd.

@@ -28,23 +28,26 @@ public final class ApplicationCluster implements AutoCloseable {
     ///
     /// @param settings names and values for `bell config`
     static ApplicationCluster ofManual(Path dir, String... settings) throws Exception {
-        var cluster = TestCluster.dropIn(dir);
+        return of(TestCluster.dropIn(dir), dir, settings);
+    }
+
+    /// Like [#ofManual], with the given nodes, which are closed with the result.
+    static ApplicationCluster of(TestCluster cluster, Path dir, String... settings)
+            throws Exception {
         try {
-            return new ApplicationCluster(cluster, new ApplicationUser(cluster, dir, settings));
+            var admin = new Administrator(cluster, dir);
+            admin.addApplicationUser();
+            admin.run(1,
+                    Stream.concat(Stream.of("config"), Stream.of(settings)).toArray(String[]::new));
+            return new ApplicationCluster(cluster, ApplicationUser.dialer(cluster));
         } catch (Exception | AssertionError failed) {
             cluster.close();
             throw failed;
         }
     }
 
-    /// @param cluster closed with this object
-    ApplicationCluster(TestCluster cluster) {
-        this(cluster, LoadBalancer.Dialer.PLAIN);
-    }
-
     private ApplicationCluster(TestCluster cluster, LoadBalancer.Dialer dialer) {
         this.cluster = cluster;
-        cluster.nodes().forEach(cluster::awaitReady);
         for (int node : cluster.nodes()) {
             addresses.add(new LoadBalancer(Stream
                     .concat(Stream.of(node), cluster.others(node).stream()).map(cluster::resp)
@@ -92,11 +95,11 @@ public final class ApplicationCluster implements AutoCloseable {
                 .map(line -> line.substring(beginning.length()));
     }
 
-    /// Connects to a node that runs, in a cluster without users.
+    /// Connects to a node that runs.
     Jedis connect(int database) {
         int node = cluster.nodes().stream().filter(cluster::isRunning).findFirst().orElseThrow();
-        var address = cluster.resp(node);
-        var client = new Jedis(address.host(), address.port(), Await.TIMEOUT_MILLIS);
+        int port = Integer.parseInt(nodePorts().get(node - 1));
+        var client = new Jedis("127.0.0.1", port, Await.TIMEOUT_MILLIS);
         client.select(database);
         return client;
     }

@@ -2,53 +2,57 @@ package org.bellwether.tests.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lettuce.core.RedisURI;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
-import javax.net.SocketFactory;
 import org.bellwether.api.Address;
-import org.bellwether.cli.Typed;
-import org.bellwether.cli.terminal.Exit;
 import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.PlainClient;
 import org.bellwether.tests.harness.TestCluster;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.RedisClient;
 
-/// The user `app` of `docs/installing.md`. A [LoadBalancer] adds its TLS and its login to the
-/// connections of a program, which so has the permissions of a deployed application.
-final class ApplicationUser implements LoadBalancer.Dialer {
-    private static final String PASSWORD = TestCluster.ADMIN_PASSWORD;
+/// The user `app` of `docs/installing.md`, which has all keys and is no administrator. The clients
+/// for Java authenticate by themselves, and need nodes with `--resp-plain`.
+final class ApplicationUser {
+    static final String NAME = "app";
+    static final String PASSWORD = "password-of-app";
     private static final String OK = "+OK\r\n";
 
-    private final SocketFactory sockets;
+    private ApplicationUser() {}
 
-    /// Adds the user to a secure cluster.
-    ///
-    /// @param settings names and values for `bell config`
-    ApplicationUser(TestCluster cluster, Path dir, String... settings)
+    static DefaultJedisClientConfig.Builder jedisConfig() {
+        return DefaultJedisClientConfig.builder().user(NAME).password(PASSWORD);
+    }
+
+    /// Returns a client with a pool of connections.
+    static RedisClient jedis(Address node) {
+        return PlainClient.jedis(node, jedisConfig());
+    }
+
+    static Jedis connect(Address node) {
+        return new Jedis(node.host(), node.port(),
+                jedisConfig().serverDefaultProtocol().timeoutMillis(Await.TIMEOUT_MILLIS).build());
+    }
+
+    static RedisURI.Builder uri(Address node) {
+        return RedisURI.Builder.redis(node.host(), node.port()).withAuthentication(NAME, PASSWORD);
+    }
+
+    /// Returns a dialer that adds TLS and authentication to the connections of a program.
+    static LoadBalancer.Dialer dialer(TestCluster cluster)
             throws IOException, InterruptedException {
-        cluster.nodes().forEach(cluster::awaitReady);
-        var ca = cluster.get(1, "/v1/ca.pem");
-        sockets = ClientTls.trusting(ca).context().getSocketFactory();
-        var password = Files.writeString(dir.resolve("password"), PASSWORD);
-        var asAdmin = List.of("--node=https://" + cluster.http(1), "--user=admin", "--timeout=60s",
-                "--ca=" + Files.writeString(dir.resolve("ca.pem"), ca),
-                "--password-file=" + password);
-        type(Stream.of("user", "add", "app", "--prefix=", "--new-password-file=" + password),
-                asAdmin);
-        type(Stream.concat(Stream.of("config"), Stream.of(settings)), asAdmin);
+        var sockets = ClientTls.trusting(cluster.get(1, "/v1/ca.pem")).context().getSocketFactory();
+        return node -> authenticate(sockets.createSocket(node.host(), node.port()));
     }
 
-    private static void type(Stream<String> command, List<String> options) {
-        Typed.run(Exit.OK, Stream.concat(command, options.stream()).toArray(String[]::new));
-    }
-
-    @Override
-    public Socket dial(Address node) throws IOException {
-        var socket = sockets.createSocket(node.host(), node.port());
+    /// Closes the socket if the authentication fails.
+    static Socket authenticate(Socket socket) throws IOException {
         try {
-            socket.getOutputStream().write(("AUTH app " + PASSWORD + "\r\n").getBytes(UTF_8));
+            socket.getOutputStream()
+                    .write("AUTH %s %s\r\n".formatted(NAME, PASSWORD).getBytes(UTF_8));
             var reply = new String(socket.getInputStream().readNBytes(OK.length()), UTF_8);
             if (!reply.equals(OK)) throw new IOException("the login failed: " + reply);
             return socket;

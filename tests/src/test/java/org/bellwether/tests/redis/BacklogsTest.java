@@ -66,7 +66,7 @@ class BacklogsTest {
     @BeforeEach
     void start() throws Exception {
         // On a busy machine, a script takes many times as long.
-        cluster = new ApplicationCluster(TestCluster.largeWithRedis(dir, "--script-time", "60s"));
+        cluster = ApplicationCluster.of(TestCluster.largeDropIn(dir, "--script-time", "60s"), dir);
     }
 
     @AfterEach

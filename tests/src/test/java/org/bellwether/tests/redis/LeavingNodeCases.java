@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.TestCluster;
@@ -26,9 +25,11 @@ abstract class LeavingNodeCases {
     private static final int SOME = 100;
 
     private final TestCluster cluster;
+    private final Administrator admin;
 
-    LeavingNodeCases(TestCluster cluster) {
+    LeavingNodeCases(TestCluster cluster, Administrator admin) {
         this.cluster = cluster;
+        this.admin = admin;
     }
 
     @Test
@@ -40,11 +41,12 @@ abstract class LeavingNodeCases {
         var ends = new ArrayList<CompletableFuture<String>>();
         for (int i = 0; i < CLIENTS; i++) {
             var socket = new Socket(cluster.resp(going).host(), cluster.resp(going).port());
+            ApplicationUser.authenticate(socket);
             ends.add(CompletableFuture.supplyAsync(() -> count(socket, answered),
                     task -> Thread.ofPlatform().daemon().start(task)));
         }
         Await.until("some writes", () -> answered.get() >= SOME);
-        Typed.run(Exit.OK, "leave", "--node", cluster.http(going).toString());
+        admin.run(going, "leave");
         cluster.dismiss(going);
         for (var end : ends)
             assertEquals("the end", end.get(60, TimeUnit.SECONDS));

@@ -8,20 +8,22 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The tests of a subclass share three nodes that listen for Redis clients.
+/// The tests of a subclass share three secure nodes with `--drop-in` and the [ApplicationUser].
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OnRedisCluster {
     TestCluster cluster;
+    Administrator admin;
 
     @BeforeAll
-    void start(@TempDir Path dir) throws StartException {
+    void start(@TempDir Path dir) throws Exception {
         cluster = newCluster(dir);
         cluster.awaitLeader(cluster.nodes());
-        cluster.nodes().forEach(cluster::awaitReady);
+        admin = new Administrator(cluster, dir);
+        admin.addApplicationUser();
     }
 
     TestCluster newCluster(Path dir) throws StartException {
-        return TestCluster.steadyWithRedis(dir);
+        return TestCluster.steadyDropIn(dir, "--resp-plain");
     }
 
     @AfterAll

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,14 +16,11 @@ import java.util.stream.Stream;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -32,20 +28,15 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.util.SafeEncoder;
 
 /// Three nodes look like one Redis server, whichever node a client meets.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 @Tag("integration")
-class OneServerTest {
+class OneServerTest extends OnRedisCluster {
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private TestCluster cluster;
     private List<Integer> nodes;
 
     @BeforeAll
-    void start(@TempDir Path dir) throws Exception {
-        cluster = TestCluster.steadyWithRedis(dir);
-        cluster.startAll();
+    void awaitEachOther() {
         nodes = cluster.nodes();
-        cluster.awaitLeader(nodes);
         Await.until("all nodes see each other's clients",
                 () -> nodes.stream().allMatch(this::reaches));
     }
@@ -63,21 +54,25 @@ class OneServerTest {
         opened.clear();
     }
 
-    @AfterAll
-    void stop() {
-        cluster.close();
+    private Connection connect(int node) {
+        return connect(node, ApplicationUser.jedisConfig());
     }
 
-    private Connection connect(int node) {
+    private Connection connect(int node, DefaultJedisClientConfig.Builder user) {
         var address = cluster.resp(node);
         var client = new Connection(new HostAndPort(address.host(), address.port()),
-                DefaultJedisClientConfig.builder().timeoutMillis(Await.TIMEOUT_MILLIS).build());
+                user.timeoutMillis(Await.TIMEOUT_MILLIS).build());
         opened.add(client);
         return client;
     }
 
     private Connection at(int index) {
         return connect(nodes.get(index));
+    }
+
+    private Connection operatorAt(int index) {
+        return connect(nodes.get(index), DefaultJedisClientConfig.builder().user("admin")
+                .password(TestCluster.ADMIN_PASSWORD));
     }
 
     private static void send(Connection client, String line) {
@@ -101,9 +96,7 @@ class OneServerTest {
     }
 
     private String bell(String... words) {
-        var all = Stream.concat(Stream.of(words),
-                Stream.of("--node", cluster.http(nodes.get(0)).toString()));
-        try (var bell = BellProcess.start(all.toArray(String[]::new))) {
+        try (var bell = BellProcess.start(admin.arguments(nodes.get(0), words))) {
             assertEquals(0, bell.awaitExit(), bell::text);
             return bell.text();
         }
@@ -132,7 +125,7 @@ class OneServerTest {
 
     @Test
     void clientsOfOtherNodesAreListedUnblockedAndClosed() {
-        var operator = at(0);
+        var operator = operatorAt(0);
         var worker = at(1);
         var idle = at(2);
         say(worker, "CLIENT SETNAME worker");
@@ -149,7 +142,7 @@ class OneServerTest {
 
     @Test
     void aPauseHoldsTheWritesOfOtherNodesAndLetsTheirReadsPass() {
-        var operator = at(0);
+        var operator = operatorAt(0);
         var writer = at(1);
         var id = say(writer, "CLIENT ID");
         say(operator, "CLIENT PAUSE 600000 WRITE");
@@ -157,16 +150,16 @@ class OneServerTest {
         Await.until("the write waits",
                 () -> text(operator, "CLIENT LIST ID " + id).contains("flags=b"));
         assertNull(say(at(2), "GET paused"));
-        say(at(2), "CLIENT UNPAUSE");
+        say(operatorAt(2), "CLIENT UNPAUSE");
         assertEquals("OK", read(writer));
     }
 
     @Test
     void aMonitorSeesOtherNodesAndScriptsButNoPassword() {
         var client = at(1);
-        var monitor = at(2);
+        var monitor = operatorAt(2);
         assertEquals("OK", say(monitor, "MONITOR"));
-        say(client, "HELLO 2 AUTH default secret");
+        say(client, "HELLO 2 AUTH " + ApplicationUser.NAME + " " + ApplicationUser.PASSWORD);
         assertTrue(String.valueOf(read(monitor))
                 .endsWith("] \"HELLO\" \"2\" \"AUTH\" \"(redacted)\" \"(redacted)\""));
         say(client, "EVAL redis.call('set','seen','\\n') 0");
@@ -230,10 +223,10 @@ class OneServerTest {
                 assertEquals("OK", say(client, "SET cache:v" + i + " " + value));
             }
             assertEquals("OK", say(client, "SET staying " + value));
-            say(client, "CONFIG SET maxmemory 100kb");
+            say(operatorAt(0), "CONFIG SET maxmemory 100kb");
             Await.until("the warning", () -> bell("status").contains("maxmemory is 102400"));
         } finally {
-            say(client, "CONFIG SET maxmemory 0");
+            say(operatorAt(0), "CONFIG SET maxmemory 0");
             say(client, "DEL staying");
         }
     }

@@ -37,7 +37,7 @@ class RedisClientsTest extends OnRedisCluster {
     @Order(Integer.MAX_VALUE)
     class LeavingNode extends LeavingNodeCases {
         LeavingNode() {
-            super(RedisClientsTest.this.cluster);
+            super(RedisClientsTest.this.cluster, RedisClientsTest.this.admin);
         }
     }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lettuce.core.ReadFrom;
-import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.CommandObjects;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisProtocol;
 
@@ -54,7 +52,7 @@ abstract class RedisClusterCases {
         try {
             List<Supplier<Long>> counting = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
-                var client = jedis(DefaultJedisClientConfig.builder());
+                var client = jedis(ApplicationUser.jedisConfig());
                 clients.add(client);
                 counting.add(() -> client.incr("jedis:counter"));
             }
@@ -72,7 +70,7 @@ abstract class RedisClusterCases {
         int leader = cluster.awaitLeader(cluster.nodes());
         var get = new CommandObjects(RedisProtocol.RESP3).get("jedis:near");
         try (var client = jedis(
-                DefaultJedisClientConfig.builder().readOnlyForRedisClusterReplicas())) {
+                ApplicationUser.jedisConfig().readOnlyForRedisClusterReplicas())) {
             assertEquals("OK", client.set("jedis:near", "1"));
             cluster.awaitLevel();
             assertEquals("1", client.executeCommandToReplica(get));
@@ -91,8 +89,7 @@ abstract class RedisClusterCases {
         var others = cluster.nodes().stream().filter(node -> node != leader).toList();
         cluster.kill(leader);
         for (int node : others) {
-            try (var client = new Jedis("127.0.0.1", cluster.respCluster(node).port(),
-                    Await.TIMEOUT_MILLIS)) {
+            try (var client = ApplicationUser.connect(cluster.respCluster(node))) {
                 Await.until("another leader's slots", () -> {
                     var shards = (List<?>) client.sendCommand(Protocol.Command.CLUSTER, "SLOTS");
                     var master = (List<?>) ((List<?>) shards.getFirst()).get(2);
@@ -107,8 +104,7 @@ abstract class RedisClusterCases {
     @Tag("long")
     void lettuceReadsFromReplicasAndFailsOver() throws Exception {
         var uris = cluster.nodes().stream()
-                .map(node -> RedisURI.Builder
-                        .redis("127.0.0.1", cluster.respCluster(node).port())
+                .map(node -> ApplicationUser.uri(cluster.respCluster(node))
                         .withTimeout(Duration.ofSeconds(6)).build())
                 .toList();
         var library = RedisClusterClient.create(uris);

@@ -37,12 +37,12 @@ class RedisFailoverTest extends OnRedisCluster {
     /// A failover is tested with the timing of production.
     @Override
     TestCluster newCluster(Path dir) throws StartException {
-        return TestCluster.withRedis(dir);
+        return TestCluster.dropIn(dir, "--resp-plain");
     }
 
     @Test
     void jedisKeepsAcknowledgedWritesAndCountsOnce() throws Exception {
-        throughFailover("jedis", end -> new PlainClient.OfJedis(PlainClient.jedis(end)));
+        throughFailover("jedis", end -> new PlainClient.OfJedis(ApplicationUser.jedis(end)));
     }
 
     @Test
@@ -50,7 +50,8 @@ class RedisFailoverTest extends OnRedisCluster {
         var library = io.lettuce.core.RedisClient.create();
         try {
             throughFailover("lettuce",
-                    end -> new PlainClient.OfLettuce(PlainClient.lettuce(library, end)));
+                    end -> new PlainClient.OfLettuce(
+                            PlainClient.lettuce(library, ApplicationUser.uri(end))));
         } finally {
             library.shutdown();
         }
@@ -100,7 +101,7 @@ class RedisFailoverTest extends OnRedisCluster {
         for (int node : cluster.nodes()) {
             if (!cluster.isRunning(node)) leader = node;
         }
-        try (var client = PlainClient.jedis(cluster.resp(cluster.others(leader).getFirst()))) {
+        try (var client = ApplicationUser.jedis(cluster.resp(cluster.others(leader).getFirst()))) {
             return client.get(name);
         }
     }
@@ -122,7 +123,7 @@ class RedisFailoverTest extends OnRedisCluster {
     private List<String> missing(int node, List<String> keys) {
         assertTrue(keys.size() > WRITERS * 20, "hardly anything was written: " + keys.size());
         var missing = new ArrayList<String>();
-        try (var client = PlainClient.jedis(cluster.resp(node))) {
+        try (var client = ApplicationUser.jedis(cluster.resp(node))) {
             for (int from = 0; from < keys.size(); from += READ_AT_ONCE) {
                 var some = keys.subList(from, Math.min(keys.size(), from + READ_AT_ONCE));
                 var values = client.mget(some.toArray(String[]::new));

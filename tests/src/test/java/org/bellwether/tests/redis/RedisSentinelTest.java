@@ -7,16 +7,18 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.masterreplica.MasterReplica;
 import io.lettuce.core.masterreplica.StatefulRedisMasterReplicaConnection;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.bellwether.server.config.StartException;
+import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisSentinelClient;
 
@@ -27,11 +29,17 @@ class RedisSentinelTest extends OnRedisCluster {
     private static final int CLIENTS = 3;
     private static final int READS = 200;
 
+    /// Jedis authenticates with the sentinels. Lettuce sends them no password.
+    @Override
+    TestCluster newCluster(Path dir) throws StartException {
+        return TestCluster.steadyDropIn(dir, "--resp-plain", "--open-sentinel");
+    }
+
     private RedisSentinelClient jedis() {
         var sentinels = cluster.nodes().stream()
                 .map(node -> new HostAndPort("127.0.0.1", cluster.resp(node).port()))
                 .collect(Collectors.toSet());
-        var patient = DefaultJedisClientConfig.builder().timeoutMillis(6_000).build();
+        var patient = ApplicationUser.jedisConfig().timeoutMillis(6_000).build();
         return RedisSentinelClient.builder().masterName(NAME).sentinels(Set.copyOf(sentinels))
                 .clientConfig(patient).sentinelClientConfig(patient).build();
     }
@@ -60,6 +68,7 @@ class RedisSentinelTest extends OnRedisCluster {
         var uri = RedisURI.Builder.sentinel("127.0.0.1", cluster.resp(1).port(), NAME)
                 .withSentinel("127.0.0.1", cluster.resp(2).port())
                 .withSentinel("127.0.0.1", cluster.resp(3).port())
+                .withAuthentication(ApplicationUser.NAME, ApplicationUser.PASSWORD)
                 .withTimeout(Duration.ofSeconds(6)).build();
         var library = io.lettuce.core.RedisClient.create();
         try {

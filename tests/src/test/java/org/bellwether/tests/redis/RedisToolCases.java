@@ -36,7 +36,9 @@ abstract class RedisToolCases {
     private static Process begin(String program, Address server, String... options)
             throws IOException {
         var command = new ArrayList<>(List.of(program, "-h", server.host(), "-p",
-                Integer.toString(server.port())));
+                Integer.toString(server.port()), "--user", ApplicationUser.NAME, "-a",
+                ApplicationUser.PASSWORD));
+        if (program.equals("redis-cli")) command.add("--no-auth-warning");
         // Line by line, although the output is no terminal.
         if (Terminal.has("stdbuf")) command.addAll(0, List.of("stdbuf", "-oL"));
         command.addAll(List.of(options));

@@ -68,14 +68,21 @@ class ScriptClientsTest {
     Path dir;
     private TestCluster cluster;
     private int leader;
+    private final List<String> followerPorts = new ArrayList<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.withRedis(dir);
+        cluster = TestCluster.dropIn(dir);
         opened.add(cluster);
+        new Administrator(cluster, dir).addApplicationUser();
         leader = cluster.awaitLeader(cluster.nodes());
-        cluster.nodes().forEach(cluster::awaitReady);
+        var dialer = ApplicationUser.dialer(cluster);
+        for (int node : cluster.others(leader)) {
+            var address = new LoadBalancer(List.of(cluster.resp(node)), dialer);
+            opened.add(address);
+            followerPorts.add(address.port());
+        }
     }
 
     @AfterEach
@@ -113,13 +120,9 @@ class ScriptClientsTest {
         }
     }
 
-    private List<Integer> followerPorts() {
-        return cluster.others(leader).stream().map(node -> cluster.resp(node).port()).toList();
-    }
-
     private Library startProgram(List<String> program, int most) throws IOException {
         var command = new ArrayList<>(program);
-        followerPorts().forEach(port -> command.add(port.toString()));
+        command.addAll(followerPorts);
         var process = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
         var library = new Library(program.getLast(), most);
         var reader = Thread.ofPlatform().start(() -> process.inputReader(UTF_8).lines()
@@ -134,10 +137,10 @@ class ScriptClientsTest {
     private Library startBucket4j() {
         var client = RedisClient.create();
         opened.add(client);
-        var managers = followerPorts().stream()
+        var managers = followerPorts.stream()
                 .flatMap(port -> Collections.nCopies(2, port).stream())
                 .map(port -> client.connect(ByteArrayCodec.INSTANCE,
-                        RedisURI.create("127.0.0.1", port)))
+                        RedisURI.create("127.0.0.1", Integer.parseInt(port))))
                 .<ProxyManager<byte[]>>map(each -> Bucket4jLettuce.casBasedBuilder(each).build())
                 .toList();
         var library = new Library("Bucket4j", LIMIT);

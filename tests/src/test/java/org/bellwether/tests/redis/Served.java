@@ -7,9 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
 import org.bellwether.api.Address;
-import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.TestCluster;
-import redis.clients.jedis.Jedis;
 
 /// Counts the Redis commands that each node serves, with the nodes' own counters.
 final class Served {
@@ -30,8 +28,7 @@ final class Served {
     }
 
     private long total(int node) {
-        var end = ends.apply(node);
-        try (var client = new Jedis(end.host(), end.port(), Await.TIMEOUT_MILLIS)) {
+        try (var client = ApplicationUser.connect(ends.apply(node))) {
             var stats = client.info("stats");
             int at = stats.indexOf(COUNTER) + COUNTER.length();
             return Long.parseLong(stats.substring(at, stats.indexOf('\r', at)));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.ReadFrom;
-import io.lettuce.core.RedisURI;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.codec.StringCodec;
@@ -28,7 +27,6 @@ import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.params.SetParams;
 
@@ -46,8 +44,8 @@ abstract class SingleServerCases {
 
     @Test
     void jedis() {
-        try (var first = PlainClient.jedis(cluster.resp(1));
-                var second = PlainClient.jedis(cluster.resp(2))) {
+        try (var first = ApplicationUser.jedis(cluster.resp(1));
+                var second = ApplicationUser.jedis(cluster.resp(2))) {
             assertEquals("OK", first.set("jedis", "1"));
             assertEquals("1", second.get("jedis"));
             assertNull(second.set("jedis", "2", SetParams.setParams().nx()));
@@ -71,7 +69,7 @@ abstract class SingleServerCases {
     @Test
     void lettuce() {
         var client = io.lettuce.core.RedisClient
-                .create(RedisURI.create("127.0.0.1", cluster.resp(2).port()));
+                .create(ApplicationUser.uri(cluster.resp(2)).build());
         try (var connection = client.connect()) {
             var redis = connection.sync();
             assertEquals("OK", redis.set("lettuce", "1"));
@@ -92,7 +90,7 @@ abstract class SingleServerCases {
     void clientOfAReplicaSeesItsOwnWrites() {
         int leader = cluster.awaitLeader(cluster.nodes());
         var replica = cluster.resp(cluster.others(leader).getFirst());
-        try (var jedis = new Jedis(replica.host(), replica.port(), Await.TIMEOUT_MILLIS)) {
+        try (var jedis = ApplicationUser.connect(replica)) {
             assertEquals("OK", jedis.readonly());
             for (int i = 0; i < READS; i++) {
                 assertEquals("OK", jedis.set("own", "v" + i));
@@ -106,7 +104,7 @@ abstract class SingleServerCases {
     void lettuceFindsReplicasAndReadsFromThem() {
         int leader = cluster.awaitLeader(cluster.nodes());
         var client = io.lettuce.core.RedisClient.create();
-        var uri = RedisURI.create("127.0.0.1", cluster.resp(leader).port());
+        var uri = ApplicationUser.uri(cluster.resp(leader)).build();
         try (var connection = MasterReplica.connect(client, StringCodec.UTF8, uri)) {
             connection.setReadFrom(ReadFrom.REPLICA);
             connection.sync().set("near", "1");
@@ -127,8 +125,9 @@ abstract class SingleServerCases {
     @Tag("long")
     void jedisCachesValues() {
         for (int node : cluster.nodes()) {
-            try (var reader = PlainClient.jedisWithCache(cluster.resp(node));
-                    var writer = PlainClient.jedis(cluster.resp(1 + node % 3))) {
+            try (var reader = PlainClient.jedisWithCache(cluster.resp(node),
+                    ApplicationUser.jedisConfig());
+                    var writer = ApplicationUser.jedis(cluster.resp(1 + node % 3))) {
                 var cache = reader.getCache();
                 writer.set("copied", "0");
                 // A write that is applied during the read invalidates the copy right after the reply.
@@ -153,8 +152,8 @@ abstract class SingleServerCases {
     void lettuceCachesValues() {
         var library = io.lettuce.core.RedisClient.create();
         int node = cluster.others(cluster.awaitLeader(cluster.nodes())).getFirst();
-        try (var connection = PlainClient.lettuce(library, cluster.resp(node));
-                var writer = PlainClient.jedis(cluster.resp(1))) {
+        try (var connection = PlainClient.lettuce(library, ApplicationUser.uri(cluster.resp(node)));
+                var writer = ApplicationUser.jedis(cluster.resp(1))) {
             var copies = new ConcurrentHashMap<String, String>();
             var cache = ClientSideCaching.enable(CacheAccessor.forMap(copies), connection,
                     TrackingArgs.Builder.enabled().noloop());
@@ -184,7 +183,7 @@ abstract class SingleServerCases {
             }
             var expected = new TreeSet<String>();
             for (int node : cluster.nodes()) {
-                try (var speaker = PlainClient.jedis(cluster.resp(node))) {
+                try (var speaker = ApplicationUser.jedis(cluster.resp(node))) {
                     speaker.publish("news", "n" + node);
                 }
                 for (int other : cluster.nodes()) {
@@ -201,8 +200,7 @@ abstract class SingleServerCases {
 
     private static void listen(io.lettuce.core.RedisClient library, Address server, String who,
             Queue<String> heard, String pattern) {
-        var connection = library
-                .connectPubSub(RedisURI.create(server.host(), server.port()));
+        var connection = library.connectPubSub(ApplicationUser.uri(server).build());
         connection.addListener(new RedisPubSubAdapter<String, String>() {
             @Override
             public void message(String by, String channel, String message) {
@@ -218,10 +216,10 @@ abstract class SingleServerCases {
         int leader = cluster.awaitLeader(cluster.nodes());
         var heard = new ConcurrentLinkedQueue<String>();
         var library = io.lettuce.core.RedisClient.create();
-        try (var speaker = PlainClient.jedis(cluster.resp(leader))) {
+        try (var speaker = ApplicationUser.jedis(cluster.resp(leader))) {
             int replica = cluster.others(leader).getFirst();
             listen(library, cluster.resp(replica), "", heard, "__key*__:*");
-            try (var client = PlainClient.jedis(cluster.resp(replica))) {
+            try (var client = ApplicationUser.jedis(cluster.resp(replica))) {
                 assertEquals("OK", client.configSet("notify-keyspace-events", "KEA"));
             }
             speaker.set("told", "1", SetParams.setParams().px(50));
@@ -238,7 +236,7 @@ abstract class SingleServerCases {
                             .map(each -> each.substring(EVENT.length())).toList());
             assertEquals(heard.size() / 2,
                     heard.stream().filter(each -> each.startsWith("__keyspace@0__:told")).count());
-            try (var client = PlainClient.jedis(cluster.resp(replica))) {
+            try (var client = ApplicationUser.jedis(cluster.resp(replica))) {
                 assertEquals("OK", client.configSet("notify-keyspace-events", ""));
             }
         } finally {
