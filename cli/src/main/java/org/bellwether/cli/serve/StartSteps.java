@@ -8,7 +8,7 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.FolderCluster;
 import org.jspecify.annotations.Nullable;
 
-/// What another command adds to the start of `bell serve`. All methods run on the starting thread.
+/// The steps that another command adds to the start of `bell serve`, on the starting thread.
 public interface StartSteps {
     StartSteps NONE = new StartSteps() {
     };

@@ -16,7 +16,7 @@ import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.resp.connection.NetworkReach;
 import org.jspecify.annotations.Nullable;
 
-/// What the options of `redis-server` mean for a node. The last value of an option wins.
+/// The options of `redis-server`, translated for a node. The last value of an option wins.
 final class RedisOptions {
     /// The cluster settings that Redis has too.
     private static final List<Setting> SETTINGS = List.of(Setting.ACLLOG_MAX_LEN,

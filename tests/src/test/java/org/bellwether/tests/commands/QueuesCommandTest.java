@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ListDirection;
 
-/// What `bell queues`, `bell status` and the metrics tell of job queues.
+/// Tests the job queues in `bell queues`, `bell status` and the metrics.
 class QueuesCommandTest {
     private static final int POPS = 20;
     private static final Duration TIMEOUT = Duration.ofMillis(Await.TIMEOUT_MILLIS);

@@ -12,7 +12,7 @@ import org.bellwether.machine.scope.Take;
 import org.bellwether.node.queues.QueueFigures.Protection;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader knows of one queue. All times are [org.bellwether.storage.Stamp#elapsedMillis].
+/// A leader's record of one queue. All times are [org.bellwether.storage.Stamp#elapsedMillis].
 final class KnownQueue {
     /// A list of replies is usually popped once.
     static final int REGULAR_TAKES = 3;

@@ -35,7 +35,7 @@ public record QueueFigures(int database, Bytes key, String type, long length, in
         return expectsWorkers || pops >= REGULAR_POPS;
     }
 
-    /// What saves a job whose reply is lost with a node.
+    /// The mechanism that saves a job whose reply is lost with a node.
     public enum Protection {
         REDELIVERY,
         /// The library keeps its own record of the job, or the key only wakes workers up.

@@ -6,7 +6,7 @@ import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.keyspace.ValueType;
 
-/// What is stored of a queue for later leaders; see `docs/formats.md`. The times are
+/// The stored record of a queue, for later leaders; see `docs/formats.md`. The times are
 /// [org.bellwether.storage.Stamp#elapsedMillis].
 ///
 /// @param isRecorded whether its library keeps a record of each job that it takes

@@ -11,7 +11,7 @@ import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
-/// What the tables say of a queue.
+/// The state of a queue in the tables.
 ///
 /// @param type    null unless the key is a list, a sorted set or a stream
 /// @param expires whether the key has a TTL

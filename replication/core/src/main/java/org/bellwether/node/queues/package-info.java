@@ -1,4 +1,4 @@
-/// What the cluster knows of the lists, sorted sets and streams from which workers take jobs.
+/// Finds and measures the lists, sorted sets and streams from which workers take jobs.
 @NullMarked
 package org.bellwether.node.queues;
 
