@@ -82,8 +82,8 @@ class OptionSourcesTest {
                     + ": expected true or false, got 'maybe'", refusal(Map.of(variable, "maybe")));
         }
         assertEquals(List.of("--bootstrap", "--drop-in", "--insecure", "--new", "--open-metrics",
-                "--preferred-leader", "--rejoin", "--resp-all-masters",
-                "--resp-cluster-all-masters", "--resp-flush", "--standby"),
+                "--open-sentinel", "--preferred-leader", "--rejoin", "--resp-all-masters",
+                "--resp-cluster-all-masters", "--resp-flush", "--resp-plain", "--standby"),
                 options.stream().sorted().toList());
     }
 
