@@ -10,13 +10,13 @@ import org.bellwether.server.Server;
 
 /// Checks, while a node runs, the options and files that its next start would find.
 final class NextStart {
-    private final ServeCommand running;
+    private final ServeOptions running;
     private final Supplier<List<String>> arguments;
     private List<String> parsedArguments = List.of();
-    private ServeCommand parsed;
+    private ServeOptions parsed;
 
     /// @param arguments reads the configuration file again, and returns `serve` with all options
-    NextStart(ServeCommand running, Supplier<List<String>> arguments) {
+    NextStart(ServeOptions running, Supplier<List<String>> arguments) {
         this.running = running;
         this.arguments = arguments;
         this.parsed = running;
@@ -46,7 +46,7 @@ final class NextStart {
         }
     }
 
-    private synchronized ServeCommand lastValidOptions() {
+    private synchronized ServeOptions lastValidOptions() {
         try {
             return options();
         } catch (Failure reportedForTheRestart) {
@@ -55,9 +55,9 @@ final class NextStart {
     }
 
     /// Parsing takes milliseconds, so it is repeated only after a change.
-    private synchronized ServeCommand options() {
+    private synchronized ServeOptions options() {
         var current = arguments.get();
-        if (!current.equals(parsedArguments)) parsed = ServeCommand.parse(current);
+        if (!current.equals(parsedArguments)) parsed = ServeCommand.parse(current).options;
         parsedArguments = current;
         return parsed;
     }

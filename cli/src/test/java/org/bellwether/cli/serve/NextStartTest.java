@@ -28,7 +28,7 @@ class NextStartTest {
     /// Checks a node whose configuration has changed to these options.
     private void check(String options) throws IOException {
         var caKey = Files.writeString(dir.resolve("ca.key"), AUTHORITY.secretPem());
-        var next = new NextStart(new ServeCommand(),
+        var next = new NextStart(new ServeOptions(),
                 () -> List.of(("serve " + options.replace("=CA", "=" + caKey)).split(" ", -1)));
         next.checkRestart();
         next.checkJoin(List.of(SecretFiles.readAuthority(caKey)));
@@ -59,7 +59,7 @@ class NextStartTest {
         var file = Files.writeString(dir.resolve("node.conf"), "requirepass a-secret");
         var sources = new OptionSources(new CommandLine(new ServeCommand()).getCommandSpec(),
                 Map.of());
-        var next = new NextStart(new ServeCommand(),
+        var next = new NextStart(new ServeOptions(),
                 () -> sources.complete(List.of("serve", "--config=" + file)));
         assertEquals(file + ", line 1: expected NAME = VALUE",
                 assertThrows(IOException.class, next::checkRestart).getMessage());
