@@ -130,6 +130,23 @@ class DropInTest {
     }
 
     @Test
+    void restoredClusterKeepsItsGuards() {
+        var backup = dir.resolve("backup").toString();
+        try (var original = serve(0, "--new")) {
+            original.awaitLine("serving");
+            connect(0).set("job", "1");
+            Typed.run(Exit.OK, "backup", backup, "--node", http(0), "--timeout=60s");
+        }
+        Typed.run(Exit.OK, "restore", backup, "--dir=" + dir.resolve("n1"), "--http", http(1),
+                "--peer", peer(1));
+        serve(1, "--new", "--drop-in").awaitLine("serving");
+        var client = connect(1);
+        assertEquals("1", client.get("job"));
+        assertEquals("no no no", presets(client));
+        assertRefused("`bell config allow-flushdb yes`", client::flushDB);
+    }
+
+    @Test
     void clusterFileOverridesOnlyTheSettingsThatItNames() throws IOException {
         var file = Files.writeString(dir.resolve("cluster.conf"),
                 "[settings]\nallow-flushdb = no\ntimeout = 900\n");
@@ -155,9 +172,13 @@ class DropInTest {
         return "127.0.0.1:" + (ports + node);
     }
 
+    private String peer(int node) {
+        return "127.0.0.1:" + (ports + 2 + node);
+    }
+
     private BellProcess serve(int node, Object... options) {
         return start(Stream.concat(Stream.of("serve", "--dir", dir.resolve("n" + node), "--http",
-                http(node), "--peer", "127.0.0.1:" + (ports + 2 + node), "--resp",
+                http(node), "--peer", peer(node), "--resp",
                 "127.0.0.1:" + (ports + 4 + node)), Stream.of(options)));
     }
 
