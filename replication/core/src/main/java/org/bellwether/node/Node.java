@@ -1,15 +1,10 @@
 package org.bellwether.node;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.bellwether.api.Ack;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -18,296 +13,135 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.memory.MemoryAccount;
-import org.bellwether.memory.MemoryBudget;
-import org.bellwether.memory.MemoryUse;
-import org.bellwether.node.config.NodeSettings;
-import org.bellwether.node.context.EventLog;
-import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.log.LogApplier;
-import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.log.Startup;
-import org.bellwether.node.loop.GuardedLoop;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.membership.ClusterMonitor;
-import org.bellwether.node.membership.LeaderPreference;
-import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.membership.PendingTransfers;
-import org.bellwether.node.queues.QueueMonitor;
-import org.bellwether.node.queues.QueueParts;
 import org.bellwether.node.queues.QueueReports;
-import org.bellwether.node.reads.Reads;
 import org.bellwether.node.redelivery.Redelivery;
-import org.bellwether.node.redelivery.RedeliveryParts;
-import org.bellwether.node.requests.Deadlines;
-import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.requests.UnknownOutcomes;
-import org.bellwether.node.state.ClusterTime;
-import org.bellwether.node.state.RepairParts;
-import org.bellwether.node.state.StateMaintenance;
-import org.bellwether.node.waits.WaitParts;
-import org.bellwether.node.waits.Waits;
-import org.bellwether.node.watches.Watches;
 import org.bellwether.node.writes.GracefulShutdown;
-import org.bellwether.node.writes.LeaderReads;
-import org.bellwether.node.writes.LongValueWrites;
-import org.bellwether.node.writes.ManyPartWrites;
-import org.bellwether.node.writes.Writes;
-import org.bellwether.raft.Entry;
-import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RequestPart;
-import org.bellwether.request.RulesVersion;
-import org.bellwether.storage.Stamp;
-import org.bellwether.storage.Storage;
-import org.bellwether.transport.PeerMessage;
-import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 
-/// One node of the cluster. It connects its parts, starts and stops them, and gives them their
-/// ticks. They run on its [Loop], where nothing may block.
+/// One node of the cluster, and its life cycle. All of its parts run on one [Loop], where nothing
+/// may block. [NodeWiring] builds them, and work reaches them in four ways:
 ///
-/// Requests arrive through its [#store]. They, messages, finished syncs and ticks become events for
-/// the consensus core ([RaftDriver]).
+/// * [NodeStore] takes the requests of clients.
+/// * [PeerReceiver] takes the messages of other nodes.
+/// * [NodeTicker] does the periodic work.
+/// * [RaftDriver] performs what Raft decides, and sends off the batches of each turn of the loop.
 public final class Node {
-    private static final Duration DISK_RETRY = Duration.ofSeconds(1);
-
     private final NodeParts parts;
-    private final NodeSettings settings;
-    private final Storage storage;
-    private final Loop loop;
-    private final Limits limits;
-    private final MemberHeaps heaps;
-    private final MemoryAccount memory;
-    private final NodeId self;
-    private final NodeContext context = new Context();
-    private final PeerSender sender;
-    private final MessageAssembler assembler;
-    private final WriteDelays delays;
-    private final PauseGrace grace;
-    private final UnknownOutcomes unknown = new UnknownOutcomes();
-    private final EventLog events;
-    private final ClusterTime time;
-    private final LogWriter logWriter;
-    private final LogApplier logApplier;
-    private final StateMaintenance maintenance;
-    private final ClusterMonitor cluster;
-    private final Writes writes;
-    private final LongValueWrites longValues;
-    private final Reads reads;
-    private final Waits waits;
-    private final TermChanges terms;
-    private final EntryApplier applier;
-    private final GracefulShutdown shutdown;
-    private final MessageDelivery messages;
-    private final Broadcast broadcast;
-    private final Redelivery redelivery;
-    private final QueueMonitor queues;
-    private final NodeStore store;
-    private final LeaderPreference preference;
+    private final NodeWiring wiring;
+    private State state = new New();
 
-    private State state = State.NEW;
-    private @Nullable RaftDriver driver;
-    private @Nullable Startup startup;
-    private long ticks;
-    private BooleanSupplier areClientsBehind = () -> false;
-    private ProgramRunner programRunner = (_, _) -> {
-        throw new UnsupportedOperationException("this node runs no programs");
-    };
-
-    private enum State {
-        NEW, STARTING, RUNNING, CLOSED
+    /// ```
+    /// New      → Starting  start() opens the log
+    /// Starting → Running   the entries that are known to be committed are applied
+    /// any      → Closed    close(), a failure, or the removal from the cluster
+    /// ```
+    private sealed interface State {
+        /// Returns null if the node has never run.
+        default @Nullable RaftDriver driver() {
+            return null;
+        }
     }
+
+    private record New() implements State {}
+
+    private record Starting(Startup startup) implements State {}
+
+    private record Running(RaftDriver driver) implements State {}
+
+    /// A closed node keeps its driver, so that it can still report its last term and membership.
+    private record Closed(@Nullable RaftDriver driver) implements State {}
 
     public Node(NodeParts parts) {
         this.parts = parts;
-        this.settings = parts.settings();
-        this.limits = settings.limits();
-        this.memory = new MemoryAccount(MemoryBudget.of(settings.heapBytes(), 0));
-        this.heaps = new MemberHeaps(settings, context);
-        this.self = settings.self();
-        this.loop = new GuardedLoop(parts.platform().loop(), this::halt);
-        var deadlines = new Deadlines(loop, limits);
-        var platform = parts.platform().withLoop(loop);
-        var local = parts.state();
-        this.storage = local.storage();
-        var transport = parts.transport();
-        var replaceable = parts.replaceable();
-
-        this.sender = new PeerSender(transport, platform, limits, context, parts.legacy());
-        this.assembler = new MessageAssembler(loop, context,
-                limits.forHeapOf(settings.heapBytes()).frameBytesMax(),
-                () -> areClientsBehind.getAsBoolean());
-        this.events = new EventLog(Limits.EVENTS_MAX, platform.wallMillis());
-        this.logWriter = new LogWriter(parts.log(), platform.disk(), loop, this::halt);
-        this.logApplier = new LogApplier(storage, loop, limits, logWriter, this::apply);
-        this.maintenance = new StateMaintenance(settings, platform, local, transport, logWriter,
-                new RepairParts(replaceable.checksumQuorum(), parts.wrongTables(), logApplier),
-                context, events, this::tablesSuspected, this::snapshotInstalled);
-        this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context,
-                maintenance);
-        this.cluster = new ClusterMonitor(settings, loop, storage, transport, context, events,
-                logWriter, maintenance);
-        this.grace = new PauseGrace(settings.cluster());
-        var sent = new SentRequests(self, settings.cluster(), limits, unknown,
-                platform.firstRequestId());
-        this.queues = new QueueMonitor(new QueueParts(limits, platform, local, context,
-                this::callsWaitingFor, () -> redelivery().onOverLimit()));
-        this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
-                context, events, cluster, replaceable.slicing(), new ReadsOfWrites(),
-                replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
-                queues);
-        this.longValues = new LongValueWrites(limits, loop, platform.random(), local, this::store,
-                writes);
-        this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
-                context, maintenance::scan, maintenance::readLong,
-                new Watches(local.machine(), loop, context,
-                        new Watches.Host(this::store, this::whyNotReady,
-                                limits.pendingReadsMax())));
-        this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
-                writes, replaceable.voters());
-        this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
-                time, cluster, maintenance, writes, reads);
-        var waitHost = new NodeWaitHost(self, transport, deadlines, context, terms, writes, cluster,
-                this::store);
-        this.waits = new Waits(
-                new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
-                        limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait));
-        this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
-            writes.postpone(nanos);
-            longValues.postpone(nanos);
-        });
-        this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context,
-                local.machine(), replaceable.redelivery(), this::store,
-                (command, reply) -> writes.add(command, Ack.QUORUM,
-                        deadlines.nanosAfter(Limits.WAIT_LEADER_TIMEOUT), reply)));
-        var manyParts = new ManyPartWrites(platform, context, local.machine(), writes);
-        this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
-                () -> sender.hasWaitingMessages() || redelivery.hasUnconfirmed()
-                        || manyParts.isBusy());
-        this.messages = new MessageDelivery(loop, context, local, reads);
-        this.broadcast = new Broadcast(self, limits, context, parts, messages);
-        local.machine().onMessage(messages::logged);
-        var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
-                () -> driver == null ? null : driver.core(), this::whyNotReady);
-        this.store = new NodeStore(context, deadlines, local, writes, longValues,
-                manyParts, shutdown, reads,
-                waits,
-                broadcast, maintenance, views, delays);
-        this.preference = new LeaderPreference(settings, store, replaceable.voters());
+        this.wiring = new NodeWiring(parts, this);
     }
 
-    /// Returns the node's interface for clients.
-    public NodeStore store() {
-        return store;
-    }
+    // Starting.
 
-    public MemoryAccount memory() {
-        return memory;
-    }
-
-    public Redelivery redelivery() {
-        return redelivery;
-    }
-
-    public QueueReports queues() {
-        return queues;
-    }
-
-    // Life cycle.
-
-    /// Opens the log, applies the entries that are known to be committed, and then takes part.
+    /// Opens the log, applies the entries that are known to be committed, and then starts Raft. A
+    /// failure is reported to [NodeParts#onHalt].
     ///
-    /// @param started run on the loop when the node takes part; a failure goes to [NodeParts#onHalt]
+    /// @param started is called on the loop once the node runs
     public void start(Runnable started) {
-        if (state != State.NEW) throw new IllegalStateException("the node was already started");
-        state = State.STARTING;
-        startup = new Startup(settings.identity().cluster(), parts.log(), storage, loop, logWriter,
-                logApplier,
-                (recovered, space) -> takePart(recovered, space, started));
-        // Until the end of the log is known, every entry is an old one.
+        if (!(state instanceof New))
+            throw new IllegalStateException("the node was already started");
+        var startup = new Startup(parts.settings().identity().cluster(), parts.log(),
+                parts.state().storage(), wiring.loop, wiring.logWriter, wiring.logApplier,
+                (recovered, space) -> run(recovered, space, started));
+        state = new Starting(startup);
+        // Until the end of the log is known, every entry counts as a replayed one.
         parts.state().machine().logOpened(Long.MAX_VALUE);
         startup.run();
     }
 
-    private void takePart(Recovered recovered, LogSpace space, Runnable started) {
-        var config = settings.cluster();
-        var core = parts.replaceable().coreFactory().create(self,
-                config.forRaft(limits), parts.platform().random(), recovered);
-        driver = new RaftDriver(core, settings, loop, storage, parts.transport(), context,
-                logWriter, applier, writes, reads, terms,
-                cluster, maintenance);
-        state = State.RUNNING;
+    private void run(Recovered recovered, LogSpace space, Runnable started) {
+        var driver = wiring.newDriver(recovered);
+        state = new Running(driver);
         parts.state().machine().logOpened(recovered.last().index());
-        writes.start(recovered);
-        cluster.start(recovered);
-        heaps.update(core);
-        redelivery.start();
-        countMemory();
+        wiring.writes.start(recovered);
+        wiring.cluster.start(recovered);
+        wiring.heaps.update(driver.raft());
+        wiring.redelivery.start();
+        wiring.countMemory(driver);
         // Term 0 is older than any term in which this process may lead.
-        time.tablesReplaced(0);
-        logWriter.start(space, driver);
-        parts.transport().start(new PeerReceiver(self, context, driver, cluster, writes,
-                maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays,
-                parts.state().machine(), queues, redelivery.failures(), redelivery.stops()));
-        cluster.follow(core.membership());
-        loop.schedule(config.tick(), this::tick);
+        wiring.time.tablesReplaced(0);
+        wiring.logWriter.start(space, driver);
+        parts.transport().start(wiring.newReceiver(driver));
+        wiring.cluster.follow(driver.raft().membership());
+        new NodeTicker(parts, wiring, driver).scheduleTick();
         started.run();
     }
 
-    private void countMemory() {
-        storage.drawOn(memory);
-        memory.count(MemoryUse.LOG,
-                () -> driver().heapBytes() + writes.heapBytes());
-        memory.count(MemoryUse.TRANSFERS, () -> sender.heapBytes() + assembler.heapBytes());
-        memory.count(MemoryUse.TRANSFERS, messages::heapBytes);
-        memory.shedWith(writes::rejectLargestWaiting);
-        memory.shedWith(longValues::rejectNewest);
-    }
+    // Stopping. Only close() is required; the four steps before it make the stop graceful.
 
     /// Keeps a preferred leader that is about to stop from asking for leadership again.
     public void declineLeadership() {
-        preference.stop();
+        wiring.preference.stop();
     }
 
     /// Hands leadership over if this node leads.
     ///
-    /// @param to   null for the voter with the most entries
-    /// @param done told once whether another node leads now, and this node knows which
+    /// @param to   the new leader, or null for the voter with the most entries
+    /// @param done receives true once this node knows its successor, or at once if it does not lead
     public void transfer(@Nullable NodeId to, Duration timeout, Consumer<Boolean> done) {
-        if (state != State.RUNNING || !raft().leads()) {
+        if (state instanceof Running && raft().leads()) {
+            wiring.terms.handOver(to, wiring.loop.nanoTime() + timeout.toNanos(),
+                    end -> done.accept(end == PendingTransfers.End.DONE));
+        } else {
             done.accept(true);
-            return;
         }
-        terms.handOver(to, loop.nanoTime() + timeout.toNanos(),
-                end -> done.accept(end == PendingTransfers.End.DONE));
     }
 
-    /// Accepts no more writes, and waits until the others are answered. Otherwise their outcome would
-    /// be *unknown* when the node stops.
+    /// Refuses new writes, and waits until the accepted ones are answered. Otherwise their outcome
+    /// would be *unknown* when the node stops.
     ///
-    /// @param done run on the loop, after `timeout` at the latest
+    /// @param done is called on the loop, after `timeout` at the latest
     public void awaitWritesAnswered(Duration timeout, Runnable done) {
-        shutdown.stop(timeout, done);
-        redelivery.stop();
+        wiring.shutdown.stop(timeout, done);
+        wiring.redelivery.stop();
     }
 
-    /// Makes the tables durable if that is quick, so that the next start is quick too.
+    /// Makes the storage durable if that is quick, so that the next start has little to replay.
     ///
-    /// @param done run on the loop; not run if the node stops meanwhile
+    /// @param done is called on the loop, unless the node stops meanwhile
     public void saveBeforeStop(Runnable done) {
-        if (state == State.RUNNING)
-            maintenance.saveBeforeStop(done);
+        if (state instanceof Running)
+            wiring.maintenance.saveBeforeStop(done);
         else
             done.run();
     }
 
-    /// Leaves the cluster's traffic, answers all waiting callers, and closes transport, storage and log.
+    /// Answers all waiting callers, and closes the transport, the storage and the log.
     ///
-    /// @param closed run on the loop at the end
+    /// @param closed is called on the loop at the end
     public void close(Runnable closed) {
-        if (state == State.CLOSED) {
+        if (isClosed()) {
             closed.run();
             return;
         }
@@ -317,31 +151,32 @@ public final class Node {
             // Running background tasks may still use the loop and the log.
             var platform = parts.platform();
             platform.urgent().execute(() -> platform.background()
-                    .execute(() -> loop.execute(() -> logWriter.close(closed))));
+                    .execute(() -> wiring.loop.execute(() -> wiring.logWriter.close(closed))));
         }
     }
 
     private void stop(String why) {
-        state = State.CLOSED;
-        logWriter.stop();
-        applier.close();
-        try (var _ = storage; var _ = parts.transport()) {
+        state = new Closed(state.driver());
+        wiring.logWriter.stop();
+        wiring.applier.close();
+        try (var _ = parts.state().storage(); var _ = parts.transport()) {
             var outcome = new Outcome.Overloaded(Busy.NOT_READY, why);
-            reads.answerAll(outcome);
-            terms.close(outcome);
-            writes.close(why);
-            waits.close(why);
-            queues.close(why);
-            longValues.close(outcome);
-            maintenance.close(outcome);
+            wiring.reads.answerAll(outcome);
+            wiring.terms.close(outcome);
+            wiring.writes.close(why);
+            wiring.waits.close(why);
+            wiring.queues.close(why);
+            wiring.longValues.close(outcome);
+            wiring.maintenance.close(outcome);
         }
     }
 
-    /// Stops the node after a failure. It sends nothing more, because its state may be wrong. Later failures are ignored.
-    private void halt(Throwable why) {
-        if (state == State.CLOSED) return;
+    /// Stops the node after a failure. It sends nothing more, because its state may be wrong.
+    /// Later failures are ignored.
+    void halt(Throwable why) {
+        if (isClosed()) return;
         try {
-            // Other messages may name files, which are no matter for clients.
+            // Other messages may name files, which clients should not see.
             stop("the node has stopped: "
                     + (why instanceof RemovedException ? why.getMessage() : "its log says why"));
         } catch (Throwable suppressed) {
@@ -350,293 +185,125 @@ public final class Node {
         parts.onHalt().accept(why);
     }
 
-    private void guard(Runnable task) {
-        if (state == State.CLOSED) return;
-        try {
-            task.run();
-        } catch (Throwable failure) {
-            halt(failure);
-        }
+    // The current state. These methods are called on the loop.
+
+    /// Returns whether the node has stopped, or is stopping.
+    public boolean isClosed() {
+        return state instanceof Closed;
+    }
+
+    /// Returns why the node should get no requests, or null if it is ready.
+    @Nullable
+    String whyNotReady() {
+        if (!isClosed() && wiring.shutdown.isLeaving()) return "the node is leaving the cluster";
+        return switch (state) {
+            case New _ -> "the node was not started";
+            case Starting(var startup) -> startup.status();
+            case Running _ -> whyNotReadyWhileRunning();
+            case Closed _ -> "the node is closing";
+        };
+    }
+
+    private @Nullable String whyNotReadyWhileRunning() {
+        var suspicion = wiring.maintenance.divergence().suspicion();
+        if (suspicion != null) return suspicion;
+        var listed = wiring.cluster.appliedMembership().find(parts.settings().self());
+        return listed != null && parts.replaceable().voters().awaitsVote(listed)
+                ? "the node replaces a lost voter, and has no vote yet"
+                : wiring.reads.whyStale();
+    }
+
+    /// Returns Raft, for invariants and tests. The node must have finished its start.
+    public Raft raft() {
+        return driver().raft();
+    }
+
+    @Nullable
+    Raft raftIfRunning() {
+        return state instanceof Running(var driver) ? driver.raft() : null;
+    }
+
+    RaftDriver driver() {
+        var driver = state.driver();
+        if (driver == null) throw new IllegalStateException("the node has not started yet");
+        return driver;
+    }
+
+    @Nullable
+    RaftDriver driverIfStarted() {
+        return state.driver();
+    }
+
+    // Interfaces and hooks for the server and its front ends.
+
+    /// Returns the node's interface for clients.
+    public NodeStore store() {
+        return wiring.store;
+    }
+
+    public MemoryAccount memory() {
+        return wiring.memory;
+    }
+
+    public Redelivery redelivery() {
+        return wiring.redelivery;
+    }
+
+    public QueueReports queues() {
+        return wiring.queues;
     }
 
     /// See [GracefulShutdown#onLeaving].
     public void onLeaving(Consumer<Runnable> prepare, Runnable refused) {
-        shutdown.onLeaving(prepare, refused);
+        wiring.shutdown.onLeaving(prepare, refused);
     }
 
-    /// @param listener called on the loop for every event, including old ones that this node learns late
+    /// Calls the listener on the loop for every event, even one of which this node learns late.
     public void onEvent(Consumer<ClusterEvent> listener) {
-        events.listen(listener);
+        wiring.events.listen(listener);
     }
 
-    /// @param listener called on the loop whenever this node has applied other security settings
+    /// Calls the listener on the loop whenever this node has applied new security settings.
     public void onSecurity(Consumer<? super SecurityRecord> listener) {
-        cluster.onSecurity(listener);
+        wiring.cluster.onSecurity(listener);
     }
 
-    /// Sets what runs the programs of clients. Called before [#start].
+    /// Sets the runner for the scripts of clients. Call this before [#start].
     public void runPrograms(ProgramRunner runner) {
-        programRunner = runner;
+        wiring.scriptRunner = runner;
     }
 
-    /// Makes writes wait while this node's clients must first read large replies. Called before
+    /// Makes writes wait while this node's clients have large replies to read. Call this before
     /// [#start].
     ///
-    /// @param areBehind called on the loop; must stop being true within seconds, whatever clients do
+    /// @param areBehind is called on the loop, and must turn false within seconds in any case
     public void waitForClientsIf(BooleanSupplier areBehind) {
-        areClientsBehind = areBehind;
+        wiring.areClientsBehind = areBehind;
     }
 
-    private boolean executesOnLeader() {
-        return parts.state().machine().version() >= RulesVersion.V5;
-    }
+    // Statistics, which are read on the loop.
 
-    /// Whether this node's writes wait for large messages or replies at this moment.
-    private boolean awaitsTransfer() {
-        var leader = raft().leader();
-        if (raft().leads()) return executesOnLeader() && context.awaitsReplies();
-        return leader != null
-                && (sender.sendsPiecesTo(leader) || assembler.awaitsPiecesFrom(leader));
-    }
-
-    private Outcome.Overloaded notReady() {
-        var why = whyNotReady();
-        return new Outcome.Overloaded(Busy.NOT_READY, why == null ? "the node is closing" : why);
-    }
-
-    private @Nullable String whyNotReady() {
-        if (state == State.CLOSED) return "the node is closing";
-        if (shutdown.isLeaving()) return "the node is leaving the cluster";
-        if (state != State.RUNNING)
-            return startup == null ? "the node was not started" : startup.status();
-        var suspicion = maintenance.divergence().suspicion();
-        if (suspicion != null) return suspicion;
-        var listed = cluster.appliedMembership().find(self);
-        return listed != null && parts.replaceable().voters().awaitsVote(listed)
-                ? "the node replaces a lost voter, and has no vote yet"
-                : reads.whyStale();
-    }
-
-    // Callbacks from the parts.
-
-    private boolean apply(Entry entry) {
-        return applier.apply(entry);
-    }
-
-    private int callsWaitingFor(Location key) {
-        return waits.countFor(key);
-    }
-
-    private void snapshotInstalled(SnapshotHead head) {
-        applier.snapshotInstalled(head);
-        messages.lost();
-    }
-
-    private void tablesSuspected() {
-        writes.abandonAppended();
-        reads.answerAll(notReady());
-    }
-
-    private final class ReadsOfWrites implements LeaderReads {
-        @Override
-        public void confirm(Consumer<Outcome> done) {
-            store.awaitCaughtUp(Consistency.LINEARIZABLE,
-                    Duration.ofMillis(limits.timeoutMillisMax()), done);
-        }
-
-        @Override
-        public void load(List<RequestPart> request, Runnable done) {
-            reads.load(request, done);
-        }
-    }
-
-    private final class Context implements NodeContext {
-        @Override
-        public @Nullable Raft core() {
-            return state == State.RUNNING ? raft() : null;
-        }
-
-        @Override
-        public Limits writeLimits() {
-            return executesOnLeader() ? heaps.writeLimits() : limits;
-        }
-
-        @Override
-        public boolean awaitsReplies() {
-            return sender.isCongested() || areClientsBehind.getAsBoolean();
-        }
-
-        @Override
-        public MemoryAccount memory() {
-            return memory;
-        }
-
-        @Override
-        public ProgramRunner programRunner() {
-            return programRunner;
-        }
-
-        @Override
-        public void handle(Event event) {
-            driver().handle(event);
-        }
-
-        @Override
-        public boolean propose(byte[] marker) {
-            return driver().propose(marker);
-        }
-
-        @Override
-        public boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
-            return driver().proposeRemoval(stamp, rowKeys);
-        }
-
-        @Override
-        public Stamp now() {
-            return time.now();
-        }
-
-        @Override
-        public boolean logHasRoom() {
-            return !logWriter.isFull() && !cluster.isMajorityFull(raft());
-        }
-
-        @Override
-        public boolean logHasRoomFor(long recordBytes) {
-            return logWriter.hasRoomFor(recordBytes);
-        }
-
-        @Override
-        public Entry appliedMembership() {
-            return cluster.appliedMembershipEntry();
-        }
-
-        @Override
-        public boolean tablesAreTrusted() {
-            return maintenance.divergence().suspicion() == null;
-        }
-
-        @Override
-        public Outcome.Overloaded notReady() {
-            return Node.this.notReady();
-        }
-
-        @Override
-        public void scheduleTurn() {
-            if (driver != null) driver.scheduleTurn();
-        }
-
-        @Override
-        public void guard(Runnable task) {
-            Node.this.guard(task);
-        }
-
-        @Override
-        public void send(NodeId to, PeerMessage message) {
-            if (message instanceof PeerMessage.ForwardReply reply) assembler.replied(to, reply);
-            sender.send(to, message);
-        }
-
-        @Override
-        public void fail(Throwable why) {
-            halt(why);
-        }
-    }
-
-    // Statistics.
-
-    /// Returns the work that waits in this node at this moment. Called on the loop.
+    /// Returns the work that waits in this node at this moment.
     public QueueLengths queueLengths() {
-        return new QueueLengths(writes.waitingWrites(), writes.appendedEntries(),
-                writes.forwardedWrites(), reads.waitingReads(), logWriter.waitingGroups(),
-                applier.waitingEntries());
+        return new QueueLengths(wiring.writes.waitingWrites(), wiring.writes.appendedEntries(),
+                wiring.writes.forwardedWrites(), wiring.reads.waitingReads(),
+                wiring.logWriter.waitingGroups(),
+                wiring.applier.waitingEntries());
     }
 
-    /// Whether the node has stopped, or is stopping. Called on the loop.
-    public boolean isClosed() {
-        return state == State.CLOSED;
-    }
-
-    /// Returns how many writes of this node's clients have ended as *unknown*. Called on the loop.
+    /// Returns how many writes of this node's clients have ended as *unknown*.
     public long unknownOutcomes(UnknownOutcomes.Cause cause) {
-        return unknown.count(cause);
+        return wiring.unknown.count(cause);
     }
 
     /// Returns the number of peers to which this node is sending a snapshot.
     public int snapshotsBeingSent() {
-        return maintenance.source().transferCount();
+        return wiring.maintenance.source().transferCount();
     }
 
-    /// @param listener called on the loop after each sync of the log, with the nanoseconds from the start of the write
-    ///                 until this node could continue with its entries
+    /// Calls the listener after each sync of the log, with the nanoseconds from the start of the
+    /// disk write until the loop has learned of the sync.
     public void onLogSync(LongConsumer listener) {
-        logWriter.listen(listener);
-    }
-
-    // Time.
-
-    private void tick() {
-        if (state != State.RUNNING) return;
-        loop.schedule(settings.cluster().tick(), this::tick);
-        memory.update();
-        cluster.onTick(raft());
-        driver().onTick();
-        terms.onTick(raft());
-        queues.onTick();
-        writes.onTick(raft(), terms.leading());
-        maintenance.eviction().onTick(raft());
-        waits.onTick();
-        redelivery.onTick(raft(), shutdown.isLeaving());
-        assembler.acceptOffers();
-        maintenance.resumeLongReads();
-        delays.onTick(awaitsTransfer());
-        if (++ticks % settings.cluster().ticks(settings.cluster().heartbeat()) == 0) heartbeat();
-    }
-
-    /// Does the work that need not be exact to a tick.
-    private void heartbeat() {
-        long now = loop.nanoTime();
-        var diskTimeout = settings.cluster().diskPatience();
-        if (logWriter.hasHungFor(diskTimeout, now)) {
-            throw new IllegalStateException(
-                    "the disk has not answered for " + diskTimeout.toSeconds() + " s");
-        }
-        logWriter.tick(now, DISK_RETRY);
-        if (shutdown.mustStop(cluster.wasRemoved())) {
-            halt(new RemovedException(self));
-            return;
-        }
-        if (executesOnLeader()) {
-            heaps.onHeartbeat(raft());
-            delays.onHeartbeat(raft(), writes.takeBusyNanos());
-        }
-        if (parts.state().machine().version() >= RulesVersion.V6)
-            driver().strain().onHeartbeat(raft());
-        assembler.onHeartbeat(now);
-        broadcast.onHeartbeat(raft());
-        delays.add(grace.onHeartbeat(now));
-        if (!grace.isActive(now)) {
-            writes.expire(raft(), now);
-            reads.expire(now);
-        }
-        writes.onHeartbeat(raft());
-        longValues.onHeartbeat(now);
-        terms.onHeartbeat(raft(), now);
-        maintenance.onHeartbeat(raft(), now);
-        cluster.onHeartbeat(raft(), now);
-        redelivery.onHeartbeat();
-        preference.onHeartbeat(raft());
-        if (reads.probeFreshness() || writes.isWaiting()) context.scheduleTurn();
-        if (raft().leads()) cluster.broadcastStatus(raft(), time.elapsedMillis(), now);
-    }
-
-    /// Returns the consensus core, for invariants and tests. Only on the loop, and once the node takes part.
-    public Raft raft() {
-        return driver().core();
-    }
-
-    private RaftDriver driver() {
-        if (driver == null) throw new IllegalStateException("the node has not started yet");
-        return driver;
+        wiring.logWriter.listen(listener);
     }
 }

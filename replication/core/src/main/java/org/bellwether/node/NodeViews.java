@@ -3,7 +3,6 @@ package org.bellwether.node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
@@ -20,10 +19,8 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.state.ClusterTime;
-import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
-import org.jspecify.annotations.Nullable;
 
 /// Describes a node and its cluster to clients and operators, also while the node starts and after
 /// it has stopped.
@@ -38,14 +35,10 @@ final class NodeViews {
     private final Reads reads;
     private final ClusterTime time;
     private final EventLog events;
-    private final Supplier<@Nullable Raft> lastCore;
-    private final Supplier<@Nullable String> whyNotReady;
+    private final Node node;
 
-    /// @param lastCore    returns the core, even of a stopped node; null before the node takes part
-    /// @param whyNotReady returns null while the node is ready
     NodeViews(NodeSettings settings, Loop loop, LocalState state, ClusterMonitor cluster,
-            Reads reads, ClusterTime time, EventLog events, Supplier<@Nullable Raft> lastCore,
-            Supplier<@Nullable String> whyNotReady) {
+            Reads reads, ClusterTime time, EventLog events, Node node) {
         this.self = settings.self();
         this.joined = settings.joinRecord().self();
         this.loop = loop;
@@ -55,8 +48,7 @@ final class NodeViews {
         this.reads = reads;
         this.time = time;
         this.events = events;
-        this.lastCore = lastCore;
-        this.whyNotReady = whyNotReady;
+        this.node = node;
     }
 
     SecurityRecord security() {
@@ -68,27 +60,26 @@ final class NodeViews {
     }
 
     NodeView node() {
-        var core = lastCore.get();
-        if (core == null) {
+        if (node.driverIfStarted() == null) {
             return new NodeView(joined, false, null, 0, false,
-                    storage.revision(), storage.appliedIndex(), null, whyNotReady.get());
+                    storage.revision(), storage.appliedIndex(), null, node.whyNotReady());
         }
-        var listed = core.membership().find(self);
-        var leader = core.leader();
+        var raft = node.raft();
+        var listed = raft.membership().find(self);
+        var leader = raft.leader();
         var freshAsOf = reads.freshAsOfNanos();
-        return new NodeView(listed == null ? joined : listed, core.leads(),
-                leader == null ? null : cluster.find(core, leader), core.term(),
-                leader != null && cluster.leaderServes(core), storage.revision(),
+        return new NodeView(listed == null ? joined : listed, raft.leads(),
+                leader == null ? null : cluster.find(raft, leader), raft.term(),
+                leader != null && cluster.leaderServes(raft), storage.revision(),
                 storage.appliedIndex(),
                 freshAsOf == null ? null : Duration.ofNanos(loop.nanoTime() - freshAsOf),
-                whyNotReady.get());
+                node.whyNotReady());
     }
 
     ClusterView cluster() {
-        var core = lastCore.get();
-        if (core == null) throw new IllegalStateException("the node has not started yet");
+        var raft = node.raft();
         boolean isNewest = machine.version() >= machine.versionMax();
-        var view = cluster.view(core, reads.freshAsOfNanos());
+        var view = cluster.view(raft, reads.freshAsOfNanos());
         var warnings = new ArrayList<>(view.warnings());
         if (machine.version() < RulesVersion.V6 && !machine.isNew()
                 && !joined.placement().equals(Placement.NONE)) {

@@ -34,18 +34,18 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                 case PeerMessage.Consensus(var about) -> driver.received(from, about);
                 case PeerMessage.Forward forward -> writes.received(from, forward);
                 case PeerMessage.ForwardReply reply -> writes.received(from, reply);
-                case PeerMessage.FenceRequest fence -> writes.received(driver.core(), from, fence);
+                case PeerMessage.FenceRequest fence -> writes.received(driver.raft(), from, fence);
                 case PeerMessage.FenceReply reply -> writes.received(from, reply);
                 case PeerMessage.Report report -> {
                     maintenance.divergence().reported(from, report);
                     terms.reported(from, report.versionMax());
                     if (report.versionMax() >= RulesVersion.V5
                             && machine.version() >= RulesVersion.V5)
-                        heaps.ask(driver.core(), from);
+                        heaps.ask(driver.raft(), from);
                 }
                 case PeerMessage.OfNodes status -> {
-                    cluster.received(driver.core(), from, status);
-                    time.received(driver.core(), from, status);
+                    cluster.received(driver.raft(), from, status);
+                    time.received(driver.raft(), from, status);
                 }
                 case PeerMessage.Published published -> broadcast.received(from, published);
                 case PeerMessage.PublishedCount count -> broadcast.received(from, count);
@@ -68,8 +68,8 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                 case PeerMessage.Stopping _ -> failures.stops(from);
                 case PeerMessage.RequestDropped _ -> failures.noteFailure();
                 case PeerMessage.LeaderStrained _ -> driver.strain().warnedBy(from);
-                case PeerMessage.Heaps known -> heaps.received(driver.core(), from, known);
-                case PeerMessage.LeaderBusy news -> delays.received(driver.core(), from, news);
+                case PeerMessage.Heaps known -> heaps.received(driver.raft(), from, known);
+                case PeerMessage.LeaderBusy news -> delays.received(driver.raft(), from, news);
             }
         });
     }

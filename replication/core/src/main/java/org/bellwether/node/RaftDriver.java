@@ -90,7 +90,7 @@ final class RaftDriver implements LogWriter.Owner {
         this.strain = new LeaderStrain(settings, context, transport);
     }
 
-    Raft core() {
+    Raft raft() {
         return core;
     }
 

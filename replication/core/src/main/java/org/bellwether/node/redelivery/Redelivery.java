@@ -227,7 +227,7 @@ public final class Redelivery {
         if (queues.isOff() && known.isEmpty()) {
             failures.forgetMembers();
         } else {
-            failures.observe(parts.views().get().node(), parts.views().get().cluster());
+            failures.observe(parts.node().get(), parts.cluster().get());
         }
     }
 

@@ -3,8 +3,9 @@ package org.bellwether.node.redelivery;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
-import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.NodeView;
 import org.bellwether.api.Outcome;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.Machine;
@@ -14,11 +15,10 @@ import org.bellwether.node.context.Platform;
 
 /// The dependencies of [Redelivery].
 ///
-/// @param views  for the state of the node and the cluster
 /// @param writes performs a write, also while the node leaves the cluster
 public record RedeliveryParts(NodeSettings settings, Platform platform, NodeContext context,
-        Machine machine, RedeliveryRules rules, Supplier<KeyValueStore> views,
-        BiConsumer<Command, Consumer<Outcome>> writes) {
+        Machine machine, RedeliveryRules rules, Supplier<NodeView> node,
+        Supplier<ClusterView> cluster, BiConsumer<Command, Consumer<Outcome>> writes) {
     /// The elements of one confirmation or return, unless it has a single pop.
     static final long BATCH_BYTES_MAX = 1024 * 1024;
     private static final int BATCH_POPS_MAX = 512;

@@ -1,0 +1,97 @@
+package org.bellwether.node;
+
+import java.time.Duration;
+import org.bellwether.api.RemovedException;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
+
+/// Does all periodic work of a running node. A *tick* is the unit in which Raft counts time. Work
+/// that is less urgent runs once in each heartbeat interval, on the leader and on followers alike.
+final class NodeTicker {
+    private static final Duration DISK_RETRY = Duration.ofSeconds(1);
+
+    private final NodeParts parts;
+    private final ClusterConfig config;
+    private final NodeWiring wiring;
+    private final RaftDriver driver;
+    private final Raft raft;
+    private long ticks;
+
+    NodeTicker(NodeParts parts, NodeWiring wiring, RaftDriver driver) {
+        this.parts = parts;
+        this.config = parts.settings().cluster();
+        this.wiring = wiring;
+        this.driver = driver;
+        this.raft = driver.raft();
+    }
+
+    /// Schedules a tick. Each tick schedules the next, until the node stops.
+    void scheduleTick() {
+        wiring.loop.schedule(config.tick(), this::tick);
+    }
+
+    private void tick() {
+        if (wiring.context.core() == null) return;
+        scheduleTick();
+        wiring.memory.update();
+        wiring.cluster.onTick(raft);
+        driver.onTick();
+        wiring.terms.onTick(raft);
+        wiring.queues.onTick();
+        wiring.writes.onTick(raft, wiring.terms.leading());
+        wiring.maintenance.eviction().onTick(raft);
+        wiring.waits.onTick();
+        wiring.redelivery.onTick(raft, wiring.shutdown.isLeaving());
+        wiring.assembler.acceptOffers();
+        wiring.maintenance.resumeLongReads();
+        wiring.delays.onTick(awaitsLargeMessage());
+        if (++ticks % config.ticks(config.heartbeat()) == 0) heartbeat();
+    }
+
+    private void heartbeat() {
+        long now = wiring.loop.nanoTime();
+        var diskTimeout = config.diskPatience();
+        if (wiring.logWriter.hasHungFor(diskTimeout, now)) {
+            throw new IllegalStateException(
+                    "the disk has not answered for " + diskTimeout.toSeconds() + " s");
+        }
+        wiring.logWriter.tick(now, DISK_RETRY);
+        if (wiring.shutdown.mustStop(wiring.cluster.wasRemoved())) {
+            wiring.context.fail(new RemovedException(parts.settings().self()));
+            return;
+        }
+        if (wiring.executesOnLeader()) {
+            wiring.heaps.onHeartbeat(raft);
+            wiring.delays.onHeartbeat(raft, wiring.writes.takeBusyNanos());
+        }
+        if (parts.state().machine().version() >= RulesVersion.V6)
+            driver.strain().onHeartbeat(raft);
+        wiring.assembler.onHeartbeat(now);
+        wiring.broadcast.onHeartbeat(raft);
+        wiring.delays.add(wiring.grace.onHeartbeat(now));
+        if (!wiring.grace.isActive(now)) {
+            wiring.writes.expire(raft, now);
+            wiring.reads.expire(now);
+        }
+        wiring.writes.onHeartbeat(raft);
+        wiring.longValues.onHeartbeat(now);
+        wiring.terms.onHeartbeat(raft, now);
+        wiring.maintenance.onHeartbeat(raft, now);
+        wiring.cluster.onHeartbeat(raft, now);
+        wiring.redelivery.onHeartbeat();
+        wiring.preference.onHeartbeat(raft);
+        if (wiring.reads.probeFreshness() || wiring.writes.isWaiting())
+            wiring.context.scheduleTurn();
+        if (raft.leads()) wiring.cluster.broadcastStatus(raft, wiring.time.elapsedMillis(), now);
+    }
+
+    /// Returns whether this node's writes wait for large messages or replies at this moment.
+    private boolean awaitsLargeMessage() {
+        var leader = raft.leader();
+        if (raft.leads()) return wiring.executesOnLeader() && wiring.context.awaitsReplies();
+        return leader != null
+                && (wiring.sender.sendsPiecesTo(leader)
+                        || wiring.assembler.awaitsPiecesFrom(leader));
+    }
+}

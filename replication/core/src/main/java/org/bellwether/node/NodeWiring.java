@@ -1,0 +1,364 @@
+package org.bellwether.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.log.Recovered;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryBudget;
+import org.bellwether.memory.MemoryUse;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.log.LogApplier;
+import org.bellwether.node.log.LogWriter;
+import org.bellwether.node.loop.GuardedLoop;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.node.membership.ClusterMonitor;
+import org.bellwether.node.membership.LeaderPreference;
+import org.bellwether.node.membership.MemberHeaps;
+import org.bellwether.node.queues.QueueMonitor;
+import org.bellwether.node.queues.QueueParts;
+import org.bellwether.node.reads.Reads;
+import org.bellwether.node.redelivery.Redelivery;
+import org.bellwether.node.redelivery.RedeliveryParts;
+import org.bellwether.node.requests.Deadlines;
+import org.bellwether.node.requests.SentRequests;
+import org.bellwether.node.requests.UnknownOutcomes;
+import org.bellwether.node.state.ClusterTime;
+import org.bellwether.node.state.RepairParts;
+import org.bellwether.node.state.StateMaintenance;
+import org.bellwether.node.waits.WaitParts;
+import org.bellwether.node.waits.Waits;
+import org.bellwether.node.watches.Watches;
+import org.bellwether.node.writes.GracefulShutdown;
+import org.bellwether.node.writes.LeaderReads;
+import org.bellwether.node.writes.LongValueWrites;
+import org.bellwether.node.writes.ManyPartWrites;
+import org.bellwether.node.writes.Writes;
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.Event;
+import org.bellwether.raft.Raft;
+import org.bellwether.request.RequestPart;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.Stamp;
+import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.SnapshotHead;
+import org.jspecify.annotations.Nullable;
+
+/// Builds the parts of a [Node] in dependency order, and holds them for the node and its ticker.
+///
+/// A part receives the earlier parts that it needs. It reaches a later one only through a method of
+/// [Cycles], through the [NodeContext] that all parts share, or by asking the node for its state.
+final class NodeWiring {
+    private final NodeParts parts;
+    private final NodeSettings settings;
+    private final Node node;
+
+    final NodeContext context = new Context();
+    final Loop loop;
+    final MemoryAccount memory;
+    final MemberHeaps heaps;
+    final PeerSender sender;
+    final MessageAssembler assembler;
+    final EventLog events;
+    final LogWriter logWriter;
+    final LogApplier logApplier;
+    final StateMaintenance maintenance;
+    final ClusterTime time;
+    final ClusterMonitor cluster;
+    final UnknownOutcomes unknown = new UnknownOutcomes();
+    final QueueMonitor queues;
+    final Writes writes;
+    final LongValueWrites longValues;
+    final Reads reads;
+    final TermChanges terms;
+    final EntryApplier applier;
+    final PauseGrace grace;
+    final Waits waits;
+    final WriteDelays delays;
+    final Redelivery redelivery;
+    final GracefulShutdown shutdown;
+    final MessageDelivery messages;
+    final Broadcast broadcast;
+    final NodeStore store;
+    final LeaderPreference preference;
+
+    // The front ends are built after the node, and set these two before it starts.
+    BooleanSupplier areClientsBehind = () -> false;
+    ProgramRunner scriptRunner = (_, _) -> {
+        throw new UnsupportedOperationException("this node runs no programs");
+    };
+
+    NodeWiring(NodeParts parts, Node node) {
+        this.parts = parts;
+        this.settings = parts.settings();
+        this.node = node;
+        this.loop = new GuardedLoop(parts.platform().loop(), node::halt);
+        var platform = parts.platform().withLoop(loop);
+        var self = settings.self();
+        var limits = settings.limits();
+        var local = parts.state();
+        var transport = parts.transport();
+        var replaceable = parts.replaceable();
+        var deadlines = new Deadlines(loop, limits);
+        var cycles = new Cycles();
+
+        // Memory, and messages between nodes.
+        this.memory = new MemoryAccount(MemoryBudget.of(settings.heapBytes(), 0));
+        this.heaps = new MemberHeaps(settings, context);
+        this.sender = new PeerSender(transport, platform, limits, context, parts.legacy());
+        this.assembler = new MessageAssembler(loop, context,
+                limits.forHeapOf(settings.heapBytes()).frameBytesMax(),
+                () -> areClientsBehind.getAsBoolean());
+
+        // The log, the storage and the membership.
+        this.events = new EventLog(Limits.EVENTS_MAX, platform.wallMillis());
+        this.logWriter = new LogWriter(parts.log(), platform.disk(), loop, node::halt);
+        this.logApplier = new LogApplier(local.storage(), loop, limits, logWriter, cycles::apply);
+        this.maintenance = new StateMaintenance(settings, platform, local, transport, logWriter,
+                new RepairParts(replaceable.checksumQuorum(), parts.wrongTables(), logApplier),
+                context, events, cycles::storageSuspected, cycles::snapshotInstalled);
+        this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context,
+                maintenance);
+        this.cluster = new ClusterMonitor(settings, loop, local.storage(), transport, context,
+                events,
+                logWriter, maintenance);
+
+        // Writes and reads, and what drives them.
+        var sent = new SentRequests(self, settings.cluster(), limits, unknown,
+                platform.firstRequestId());
+        this.queues = new QueueMonitor(new QueueParts(limits, platform, local, context,
+                cycles::callsWaitingFor, cycles::popExceededLimit));
+        this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
+                context, events, cluster, replaceable.slicing(), cycles,
+                replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
+                queues);
+        this.longValues = new LongValueWrites(limits, loop, platform.random(), local, cycles::store,
+                writes);
+        this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
+                context, maintenance::scan, maintenance::readLong,
+                new Watches(local.machine(), loop, context,
+                        new Watches.Host(cycles::store, node::whyNotReady,
+                                limits.pendingReadsMax())));
+        this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
+                writes, replaceable.voters());
+        this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
+                time, cluster, maintenance, writes, reads);
+
+        // Features that are built on writes and reads.
+        this.grace = new PauseGrace(settings.cluster());
+        var waitHost = new NodeWaitHost(self, transport, deadlines, context, terms, writes, cluster,
+                cycles::store);
+        this.waits = new Waits(
+                new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
+                        limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait));
+        this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
+            writes.postpone(nanos);
+            longValues.postpone(nanos);
+        });
+        var views = new NodeViews(settings, loop, local, cluster, reads, time, events, node);
+        this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context,
+                local.machine(), replaceable.redelivery(), views::node, views::cluster,
+                (command, reply) -> writes.add(command, Ack.QUORUM,
+                        deadlines.nanosAfter(Limits.WAIT_LEADER_TIMEOUT), reply)));
+        var manyParts = new ManyPartWrites(platform, context, local.machine(), writes);
+        this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
+                () -> sender.hasWaitingMessages() || redelivery.hasUnconfirmed()
+                        || manyParts.isBusy());
+        this.messages = new MessageDelivery(loop, context, local, reads);
+        this.broadcast = new Broadcast(self, limits, context, parts, messages);
+        local.machine().onMessage(messages::logged);
+
+        // The interface for clients, which the preferred leader uses too.
+        this.store = new NodeStore(context, deadlines, local, writes, longValues,
+                manyParts, shutdown, reads, waits, broadcast, maintenance, views, delays);
+        this.preference = new LeaderPreference(settings, store, replaceable.voters());
+    }
+
+    // Raft starts from the recovered log, so these parts are connected at the end of the start.
+
+    RaftDriver newDriver(Recovered recovered) {
+        var raft = parts.replaceable().coreFactory().create(settings.self(),
+                settings.cluster().forRaft(settings.limits()), parts.platform().random(),
+                recovered);
+        return new RaftDriver(raft, settings, loop, parts.state().storage(), parts.transport(),
+                context, logWriter, applier, writes, reads, terms, cluster, maintenance);
+    }
+
+    PeerReceiver newReceiver(RaftDriver driver) {
+        return new PeerReceiver(settings.self(), context, driver, cluster, writes,
+                maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays,
+                parts.state().machine(), queues, redelivery.failures(), redelivery.stops());
+    }
+
+    void countMemory(RaftDriver driver) {
+        parts.state().storage().drawOn(memory);
+        memory.count(MemoryUse.LOG, () -> driver.heapBytes() + writes.heapBytes());
+        memory.count(MemoryUse.TRANSFERS, () -> sender.heapBytes() + assembler.heapBytes());
+        memory.count(MemoryUse.TRANSFERS, messages::heapBytes);
+        memory.shedWith(writes::rejectLargestWaiting);
+        memory.shedWith(longValues::rejectNewest);
+    }
+
+    boolean executesOnLeader() {
+        return parts.state().machine().version() >= RulesVersion.V5;
+    }
+
+    /// The calls from one part to a part that depends on it. No constructor may make them.
+    private final class Cycles implements LeaderReads {
+        /// Three parts make requests of their own, which need the checks of a client's request:
+        /// uploads write their pieces, watches turn the history on, and blocking calls read.
+        NodeStore store() {
+            return store;
+        }
+
+        /// The start and the repair of the storage apply entries from the log on disk.
+        boolean apply(Entry entry) {
+            return applier.apply(entry);
+        }
+
+        void snapshotInstalled(SnapshotHead head) {
+            applier.snapshotInstalled(head);
+            messages.lost();
+        }
+
+        /// A node answers nothing from a storage whose checksum is in doubt.
+        void storageSuspected() {
+            writes.abandonAppended();
+            reads.answerAll(context.notReady());
+        }
+
+        /// The report on job queues shows how many consumers are blocked on each.
+        int callsWaitingFor(Location key) {
+            return waits.countFor(key);
+        }
+
+        void popExceededLimit() {
+            redelivery.onOverLimit();
+        }
+
+        /// A write that changes nothing has no entry, and waits like a linearizable read.
+        @Override
+        public void confirm(Consumer<Outcome> done) {
+            store.awaitCaughtUp(Consistency.LINEARIZABLE,
+                    Duration.ofMillis(settings.limits().timeoutMillisMax()), done);
+        }
+
+        @Override
+        public void load(List<RequestPart> request, Runnable done) {
+            reads.load(request, done);
+        }
+    }
+
+    private final class Context implements NodeContext {
+        @Override
+        public @Nullable Raft core() {
+            return node.raftIfRunning();
+        }
+
+        @Override
+        public Limits writeLimits() {
+            return executesOnLeader() ? heaps.writeLimits() : settings.limits();
+        }
+
+        @Override
+        public boolean awaitsReplies() {
+            return sender.isCongested() || areClientsBehind.getAsBoolean();
+        }
+
+        @Override
+        public MemoryAccount memory() {
+            return memory;
+        }
+
+        @Override
+        public ProgramRunner programRunner() {
+            return scriptRunner;
+        }
+
+        @Override
+        public void handle(Event event) {
+            node.driver().handle(event);
+        }
+
+        @Override
+        public boolean propose(byte[] marker) {
+            return node.driver().propose(marker);
+        }
+
+        @Override
+        public boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
+            return node.driver().proposeRemoval(stamp, rowKeys);
+        }
+
+        @Override
+        public Stamp now() {
+            return time.now();
+        }
+
+        @Override
+        public boolean logHasRoom() {
+            return !logWriter.isFull() && !cluster.isMajorityFull(node.raft());
+        }
+
+        @Override
+        public boolean logHasRoomFor(long recordBytes) {
+            return logWriter.hasRoomFor(recordBytes);
+        }
+
+        @Override
+        public Entry appliedMembership() {
+            return cluster.appliedMembershipEntry();
+        }
+
+        @Override
+        public boolean tablesAreTrusted() {
+            return maintenance.divergence().suspicion() == null;
+        }
+
+        @Override
+        public Outcome.Overloaded notReady() {
+            var why = node.whyNotReady();
+            return new Outcome.Overloaded(Busy.NOT_READY,
+                    why == null ? "the node is closing" : why);
+        }
+
+        @Override
+        public void scheduleTurn() {
+            var driver = node.driverIfStarted();
+            if (driver != null) driver.scheduleTurn();
+        }
+
+        @Override
+        public void guard(Runnable task) {
+            if (node.isClosed()) return;
+            try {
+                task.run();
+            } catch (Throwable failure) {
+                node.halt(failure);
+            }
+        }
+
+        @Override
+        public void send(NodeId to, PeerMessage message) {
+            if (message instanceof PeerMessage.ForwardReply reply) assembler.replied(to, reply);
+            sender.send(to, message);
+        }
+
+        @Override
+        public void fail(Throwable why) {
+            node.halt(why);
+        }
+    }
+}
