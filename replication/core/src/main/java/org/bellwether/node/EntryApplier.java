@@ -29,16 +29,17 @@ import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.transport.SnapshotHead;
 
-/// Applies committed entries in log order, answers their callers, and then releases the reads that wait for them.
+/// Applies committed entries in log order, answers their callers, and then releases the reads that
+/// wait for them.
 ///
-/// It applies for a limited time in one turn of the loop, and continues in the next turn, so that heartbeats and
-/// connections are not delayed. A long entry takes several turns ([EntrySlicer]), but readers see all of it or nothing.
+/// It works for a limited time in each turn of the loop, so that heartbeats and clients are not
+/// delayed. A slow entry takes several turns ([EntrySlicer]), but readers see all of it or nothing.
 ///
-/// While the tables are congested, entries wait here: they are committed, so they can be neither refused nor
-/// dropped. Meanwhile the node appends nothing, so only entries that were already under way can wait.
+/// While the storage is congested, entries wait here: they are committed, so they can be neither
+/// refused nor dropped. The queue stays bounded, because the node appends nothing meanwhile.
 final class EntryApplier {
     private static final long TURN_NANOS = Limits.TURN_APPLY_TIME.toNanos();
-    /// If entries have waited for so long, the node accepts no more.
+    /// Once an entry has waited for this time, the node accepts no further entries.
     private static final long BEHIND_NANOS = 1_000_000_000L;
 
     private final Loop loop;
@@ -56,18 +57,19 @@ final class EntryApplier {
     private final Reads reads;
     private final Deque<Entry> waiting = new ArrayDeque<>();
     private long waitingBytes;
-    /// Reads that were released while entries waited, in order.
-    private final Deque<ReleasedReads> released = new ArrayDeque<>(1);
-    /// Time spent since the last reset. The reset costs a task, so it is only scheduled after half of the limit.
+    /// Raft has confirmed these reads, but they must see entries that are still waiting.
+    private final Deque<ConfirmedReads> confirmed = new ArrayDeque<>(1);
+    /// The time spent on entries since [#scheduleTurn] last reset it. A reset costs a task, so it
+    /// is scheduled only when half of the limit is used.
     private long usedNanos;
     private boolean turnScheduled;
-    /// The last entry that waited at `markNanos`; 0 if all were applied since.
+    /// One entry at a time is timed: this one was the last in the queue at `markNanos`. The index
+    /// is 0 while the queue is empty.
     private long markIndex;
     private long markNanos;
 
-    /// @param ticket for these reads and all earlier ones
-    /// @param after  index of the entry that must be applied first
-    private record ReleasedReads(long ticket, long after) {}
+    /// The reads up to `ticket` may run once the entry with the index `after` is applied.
+    private record ConfirmedReads(long ticket, long after) {}
 
     EntryApplier(LocalState state, Loop loop, Limits limits, Slicing slicing, NodeContext context,
             EventLog events, ClusterTime time,
@@ -101,7 +103,7 @@ final class EntryApplier {
         if (waiting.isEmpty())
             reads.release(ticket);
         else
-            released.addLast(new ReleasedReads(ticket, waiting.getLast().index()));
+            confirmed.addLast(new ConfirmedReads(ticket, waiting.getLast().index()));
     }
 
     EarlyReplay early() {
@@ -120,7 +122,7 @@ final class EntryApplier {
         return waiting.size();
     }
 
-    /// Whether so many entries wait, or for so long, that the node must accept no more for now.
+    /// Returns whether the queue is so large or so old that the node must accept no more entries.
     boolean isBehind() {
         return waitingBytes >= limits.uncommittedBytesMax()
                 || markIndex > 0 && loop.nanoTime() - markNanos >= BEHIND_NANOS;
@@ -158,14 +160,13 @@ final class EntryApplier {
             usedNanos = 0;
             if (!settle() || waiting.isEmpty()) return;
             applyWaiting();
-            // The leader appends no more while too much waits.
+            // The leader may have held writes back while it was behind.
             if (writes.isWaiting()) context.scheduleTurn();
         }));
     }
 
-    /// Continues the work that the last commit has left, for one turn.
-    ///
-    /// @return whether it is done
+    /// A large entry leaves work behind, such as reporting its changes to listeners. This method
+    /// continues that work for one turn, and returns whether it is finished.
     private boolean settle() {
         if (!machine.isSettling()) return true;
         long began = loop.nanoTime();
@@ -185,20 +186,22 @@ final class EntryApplier {
     }
 
     private void releaseReads() {
-        while (!released.isEmpty() && (waiting.isEmpty()
-                || waiting.getFirst().index() > released.getFirst().after()))
-            reads.release(released.removeFirst().ticket());
+        while (!confirmed.isEmpty() && (waiting.isEmpty()
+                || waiting.getFirst().index() > confirmed.getFirst().after()))
+            reads.release(confirmed.removeFirst().ticket());
     }
 
     private boolean applyDelivered(Entry entry) {
-        // A snapshot already contains the entry, and the core does not know it yet.
+        // A snapshot already contains the entry, and Raft has not learned of the snapshot yet.
         if (entry.index() <= storage.appliedIndex()) return true;
-        // An older snapshot was installed. The entry is applied from the log later.
+        // After a repair has installed an older snapshot, the entry is applied later, from the log.
         return maintenance.divergence().isReapplying() || apply(entry);
     }
 
-    /// @return false if the entry is not finished; then this must be called again in the next turn
-    /// @throws StorageCongestedException if the tables take nothing now; the entry changed nothing
+    /// Applies one entry, or as much of it as fits into this turn.
+    ///
+    /// @return false if the caller must pass the same entry again in the next turn
+    /// @throws StorageCongestedException if the storage is congested; the entry has changed nothing
     boolean apply(Entry entry) {
         if (!settle()) return false;
         var at = entry.position();
@@ -229,9 +232,11 @@ final class EntryApplier {
         return true;
     }
 
+    /// The leader has executed its entries before appending them, and kept the changed rows of each
+    /// as a *layer*. Stores that layer, or returns false if the entry must be replayed instead.
     private boolean commitLayer(Entry entry) {
         if (!writes.commitLayer(entry.index())) return false;
-        // The entry may have begun from its payload, for a follower of changes that has left since.
+        // A replay may have begun for the sake of a change listener that has left since.
         slicer.cancel();
         return true;
     }
@@ -241,8 +246,8 @@ final class EntryApplier {
     }
 
     private Outcome membershipOutcome(PendingWrite caller) {
-        var core = Objects.requireNonNull(context.core(), "a caller waits, so the node takes part");
-        return new Outcome.Applied(MembershipChanges.resultOf(core,
+        var raft = Objects.requireNonNull(context.core(), "a caller waits, so the node takes part");
+        return new Outcome.Applied(MembershipChanges.resultOf(raft,
                 Objects.requireNonNull(caller.command.change), cluster.appliedMembership()),
                 storage.revision());
     }
@@ -260,12 +265,12 @@ final class EntryApplier {
         writes.snapshotInstalled(head.position());
     }
 
-    /// Whether an event of this entry happens now. Entries from before the start of this node, or from while it was
-    /// away, do not show when they were new.
+    /// Returns whether the entry was committed just now, so that its cluster event can get the
+    /// current time. The age of an entry is unknown while the node starts or catches up.
     private boolean isNew(Position at) {
-        var core = context.core();
-        return core != null
-                && (reads.freshAsOfNanos() != null || core.leads() && core.term() == at.term());
+        var raft = context.core();
+        return raft != null
+                && (reads.freshAsOfNanos() != null || raft.leads() && raft.term() == at.term());
     }
 
     /// See [Machine#logTruncated].

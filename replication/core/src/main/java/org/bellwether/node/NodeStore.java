@@ -53,8 +53,10 @@ import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/// A node as its front ends see it. It checks each request against the limits, refuses it while the
-/// node does not run, and passes it to the part that answers it. Used on the loop only.
+/// The entrance to a node for all front ends. It checks each request against the limits, refuses it
+/// unless the node is running, and passes it to the part that answers it.
+///
+/// All methods are called on the node's loop. A callback may run before the method returns.
 public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final NodeContext context;
     private final Limits limits;
@@ -62,7 +64,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final Machine machine;
     private final Storage storage;
     private final Writes writes;
-    private final LongValueWrites longValues;
+    private final LongValueWrites largeValues;
     private final ManyPartWrites manyParts;
     private final GracefulShutdown shutdown;
     private final Reads reads;
@@ -73,7 +75,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final WriteDelays delays;
 
     NodeStore(NodeContext context, Deadlines deadlines, LocalState state, Writes writes,
-            LongValueWrites longValues, ManyPartWrites manyParts, GracefulShutdown shutdown,
+            LongValueWrites largeValues, ManyPartWrites manyParts, GracefulShutdown shutdown,
             Reads reads, Waits waits, Broadcast broadcast,
             StateMaintenance maintenance, NodeViews views, WriteDelays delays) {
         this.context = context;
@@ -82,7 +84,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         this.machine = state.machine();
         this.storage = state.storage();
         this.writes = writes;
-        this.longValues = longValues;
+        this.largeValues = largeValues;
         this.manyParts = manyParts;
         this.shutdown = shutdown;
         this.reads = reads;
@@ -97,10 +99,13 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         return context.core() != null;
     }
 
-    private Raft core() {
+    private Raft raft() {
         return Objects.requireNonNull(context.core(), "the node does not run");
     }
 
+    /// Most commands go straight to [Writes]. Three kinds take a step before that: a command with
+    /// many parts is prepared off the loop, a large value is uploaded in pieces, and the removal of
+    /// this node waits for the replies to its other writes.
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
@@ -108,16 +113,16 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
             manyParts.add(command, ack, deadlines.nanosAfter(timeout), reply);
             return;
         }
-        boolean mayBeLong = longValues.handles(command);
-        var refusal = mayBeLong ? longValues.refusal(command, ack) : writes.refusal(command, ack);
+        boolean mayBeLarge = largeValues.handles(command);
+        var refusal = mayBeLarge ? largeValues.refusal(command, ack) : writes.refusal(command, ack);
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
         } else if (isRunning() && shutdown.isRequestedBy(command)) {
             shutdown.leave(command, ack, deadlines.nanosAfter(timeout), reply);
         } else if (!isRunning() || shutdown.refusesWrites()) {
             reply.accept(context.notReady());
-        } else if (mayBeLong) {
-            longValues.add(command, ack, deadlines.nanosAfter(timeout), reply);
+        } else if (mayBeLarge) {
+            largeValues.add(command, ack, deadlines.nanosAfter(timeout), reply);
         } else {
             writes.add(command, ack, deadlines.nanosAfter(timeout), reply);
         }
@@ -235,6 +240,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         return fromCatalog(_ -> HistoryFigures.of(machine, context.now()), HistoryFigures.UNKNOWN);
     }
 
+    /// Returns `otherwise` if the node is not running. A failure of the storage stops the node.
     private <T> T fromCatalog(Function<Catalog, T> read, T otherwise) {
         try {
             return isRunning() ? read.apply(machine.catalog()) : otherwise;
@@ -282,20 +288,20 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public @Nullable Backup backup() {
-        return backupRefusal() == null ? maintenance.backup(core()) : null;
+        return backupRefusal() == null ? maintenance.backup(raft()) : null;
     }
 
     @Override
     public Outcome.@Nullable Overloaded backupRefusal() {
         if (!isRunning() || reads.freshAsOfNanos() == null) return context.notReady();
-        return maintenance.backupRefusal(core());
+        return maintenance.backupRefusal(raft());
     }
 
     public CommittedLog committedLog() {
         return maintenance.committedLog();
     }
 
-    /// Begins to watch the tables as a whole. The caller closes the watch.
+    /// Begins to watch the storage as a whole. The caller must close the watch.
     public TableWatch watchTables() {
         return new TableWatch(machine, storage, context);
     }

@@ -132,8 +132,7 @@ final class NodeWiring {
         this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context,
                 maintenance);
         this.cluster = new ClusterMonitor(settings, loop, local.storage(), transport, context,
-                events,
-                logWriter, maintenance);
+                events, logWriter, maintenance);
 
         // Writes and reads, and what drives them.
         var sent = new SentRequests(self, settings.cluster(), limits, unknown,

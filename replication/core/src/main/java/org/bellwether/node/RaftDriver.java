@@ -31,16 +31,17 @@ import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
-/// Gives events to the consensus core, and performs the [Effects] of each in their
-/// prescribed order.
+/// Connects [Raft], which does no I/O, with the disk, the network and the storage. [#handle] gives
+/// it an event, and [#perform] carries out the [Effects] that it returns.
 ///
-/// Writes and linearizable reads first collect until the end of the loop turn: the writes become one log entry, the
-/// reads share one ticket. All messages of a turn leave together at its end.
+/// Requests are batched by *turn*, which is one pass of the loop over everything that has arrived.
+/// In [#endTurn], the waiting writes go into the log or to the leader, the linearizable reads share
+/// one confirmation of the commit index, and all messages leave together.
 final class RaftDriver implements LogWriter.Owner {
-    /// How often this node tries to tell a leader what it has lost, at intervals of a heartbeat.
-    private static final int REPORTS_MAX = 10;
+    /// The number of heartbeat intervals for which [#reportAndHalt] waits for a link to the leader.
+    private static final int LINK_WAITS_MAX = 10;
 
-    private final Raft core;
+    private final Raft raft;
     private final Loop loop;
     private final Duration heartbeat;
     private final RowStorage storage;
@@ -55,24 +56,25 @@ final class RaftDriver implements LogWriter.Owner {
     private final StateMaintenance maintenance;
     private final LeaderStrain strain;
     private final int appendsInFlightMax;
-    /// Of the entries in memory, while memory is short.
+    /// While memory is short, a follower postpones appends once its entries take this many bytes.
     private final long backlogBytesMax;
-    /// They arrived while too many entries waited to be applied.
+    /// These appends arrived while too many entries were waiting to be applied.
     private final Deque<ReceivedAppend> postponed = new ArrayDeque<>();
     private boolean turnScheduled;
+    /// The index of the entry that Raft was told not to commit yet, or 0.
     private long heldIndex;
     private boolean announcementScheduled;
     private boolean hasRoomToLead = true;
-    /// The leader has lost entries, so this node is about to halt, and the core takes no more events.
+    /// Is set once the leader turns out to lack committed entries. Raft then gets no more events.
     private boolean isHalting;
 
     private record ReceivedAppend(NodeId from, Message append) {}
 
-    RaftDriver(Raft core, NodeSettings settings, Loop loop, Storage storage, Transport transport,
+    RaftDriver(Raft raft, NodeSettings settings, Loop loop, Storage storage, Transport transport,
             NodeContext context, LogWriter logWriter,
             EntryApplier applier, Writes writes, Reads reads, TermChanges terms,
             ClusterMonitor cluster, StateMaintenance maintenance) {
-        this.core = core;
+        this.raft = raft;
         this.loop = loop;
         this.appendsInFlightMax = settings.limits().appendsInFlightMax();
         this.backlogBytesMax = settings.limits().windowBytesMax() + MemoryBudget.SMALL_WORK_BYTES;
@@ -91,7 +93,7 @@ final class RaftDriver implements LogWriter.Owner {
     }
 
     Raft raft() {
-        return core;
+        return raft;
     }
 
     LeaderStrain strain() {
@@ -100,44 +102,46 @@ final class RaftDriver implements LogWriter.Owner {
 
     void handle(Event event) {
         if (isHalting) return;
-        if (event instanceof Event.Transfer) writes.beforeTransfer(core);
+        if (event instanceof Event.Transfer) writes.beforeTransfer(raft);
         long began = loop.nanoTime();
         Effects effects;
         try {
-            effects = core.handle(event);
+            effects = raft.handle(event);
         } catch (LostEntriesException lost) {
             if (!(event instanceof Event.Received(var leader, var _))) throw lost;
             isHalting = true;
-            reportAndHalt(leader, lost, REPORTS_MAX);
+            reportAndHalt(leader, lost, LINK_WAITS_MAX);
             return;
         }
-        reads.afterEvent(core, began);
+        reads.afterEvent(raft, began);
         perform(effects);
         if (writes.isWaiting()) scheduleTurn();
-        writes.progressed(core);
-        terms.afterEvent(core);
-        if (context.core() != null) cluster.follow(core.membership());
-        if (core.hasUnannouncedCommit()) scheduleAnnouncement(core.commitIndex());
+        writes.progressed(raft);
+        terms.afterEvent(raft);
+        if (context.core() != null) cluster.follow(raft.membership());
+        if (raft.hasUnannouncedCommit()) scheduleAnnouncement(raft.commitIndex());
         replayEarly();
     }
 
+    /// Makes Raft delay the commit of a large write until [EarlyReplay] has prepared it.
     private void replayEarly() {
-        long index = applier.early().proceed(core);
+        long index = applier.early().proceed(raft);
         if (index == heldIndex || context.core() == null) return;
         heldIndex = index;
         handle(new Event.HoldCommit(index));
     }
 
-    /// A leader cannot find out by itself that its log lacks committed entries. This reply shows it one of them.
-    private void reportAndHalt(NodeId leader, LostEntriesException lost, int reportsLeft) {
+    /// A leader cannot find out by itself that its log lacks committed entries. So this node sends
+    /// it the position of such an entry before it halts.
+    private void reportAndHalt(NodeId leader, LostEntriesException lost, int waitsLeft) {
         if (context.core() == null) return;
-        if (!transport.isLinked(leader) && reportsLeft > 0) {
-            loop.schedule(heartbeat, () -> reportAndHalt(leader, lost, reportsLeft - 1));
+        if (!transport.isLinked(leader) && waitsLeft > 0) {
+            loop.schedule(heartbeat, () -> reportAndHalt(leader, lost, waitsLeft - 1));
             return;
         }
-        long committed = core.commitIndex();
-        var last = new Position(core.termAt(committed), committed);
-        transport.send(leader, new PeerMessage.Consensus(new Message.HeartbeatReply(core.term(),
+        long committed = raft.commitIndex();
+        var last = new Position(raft.termAt(committed), committed);
+        transport.send(leader, new PeerMessage.Consensus(new Message.HeartbeatReply(raft.term(),
                 Message.Heartbeat.NO_ROUND, last, committed)));
         transport.flush();
         context.fail(lost);
@@ -154,7 +158,7 @@ final class RaftDriver implements LogWriter.Owner {
     }
 
     private void endTurn() {
-        if (!core.leads() || !applier.isBehind()) writes.dispatch(core, terms.leading());
+        if (!raft.leads() || !applier.isBehind()) writes.dispatch(raft, terms.leading());
         replayEarly();
         reads.requestConfirmation();
         writes.sendReplies();
@@ -166,18 +170,18 @@ final class RaftDriver implements LogWriter.Owner {
         var leading = terms.leading();
         return leading != null && acceptsEntries()
                 && logWriter.hasRoomFor(LogStore.recordBytes(marker.length))
-                && writes.entryMaker(core, leading).appendMarker(core, marker);
+                && writes.entryMaker(raft, leading).appendMarker(raft, marker);
     }
 
     /// See [NodeContext#proposeRemoval].
     boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
         var leading = terms.leading();
         return leading != null && acceptsEntries()
-                && writes.entryMaker(core, leading).appendRemoval(core, stamp, rowKeys);
+                && writes.entryMaker(raft, leading).appendRemoval(raft, stamp, rowKeys);
     }
 
     private boolean acceptsEntries() {
-        return core.acceptsProposals() && !storage.isCongested();
+        return raft.acceptsProposals() && !storage.isCongested();
     }
 
     private void perform(Effects effects) {
@@ -197,7 +201,8 @@ final class RaftDriver implements LogWriter.Owner {
         if (effects.snapshotFrom() != null) maintenance.fetchFrom(effects.snapshotFrom());
     }
 
-    /// Tells the followers the commit index. Under load the next entries do that sooner.
+    /// Tells the followers the commit index after a short delay. Under load, the next append
+    /// carries it sooner, which saves a message.
     private void scheduleAnnouncement(long committed) {
         if (announcementScheduled) return;
         announcementScheduled = true;
@@ -207,8 +212,10 @@ final class RaftDriver implements LogWriter.Owner {
         });
     }
 
-    /// A leader sends only a few appends ahead of their acknowledgements. So if this node cannot apply entries as fast as
-    /// they arrive, late acknowledgements slow the leader down.
+    /// Handles a Raft message, with back-pressure: a follower that is behind postpones appends.
+    /// That slows the leader down, because it sends only a few appends ahead of their
+    /// acknowledgements. An append for which there is no room is dropped, and the leader sends it
+    /// again.
     void received(NodeId from, Message message) {
         boolean hasEntries = message instanceof Message.Append append
                 && !append.entries().isEmpty();
@@ -219,19 +226,19 @@ final class RaftDriver implements LogWriter.Owner {
         }
     }
 
-    /// A replica that catches up gets many appends before it has synced the first. They must leave room for
-    /// an entry that takes much memory to apply.
+    /// Returns whether further appends must wait. A follower that catches up receives many before
+    /// it has synced the first, and they must leave enough memory to apply a large entry.
     private boolean isBehind() {
         if (applier.isBehind()) return true;
         var memory = context.memory();
-        return storage.appliedIndex() < core.commitIndex()
+        return storage.appliedIndex() < raft.commitIndex()
                 && memory.freeBytes() < memory.budget().commandBytes()
-                && core.windowBytes() + applier.heapBytes() > backlogBytesMax;
+                && raft.windowBytes() + applier.heapBytes() > backlogBytesMax;
     }
 
     private void process(NodeId from, Message message) {
         if (message instanceof Message.HeartbeatReply reply)
-            cluster.compareWithOwnLog(core, from, reply);
+            cluster.compareWithOwnLog(raft, from, reply);
         // A full disk takes no entries. Heartbeats still arrive, so this node keeps its leader.
         boolean mustDrop = message instanceof Message.Append append && !append.entries().isEmpty()
                 && (!logWriter.hasRoomFor(LogWriter.bytesOf(append.entries()))
@@ -241,7 +248,7 @@ final class RaftDriver implements LogWriter.Owner {
 
     /// Returns the size of the entries in memory.
     long heapBytes() {
-        long bytes = core.windowBytes() + applier.heapBytes();
+        long bytes = raft.windowBytes() + applier.heapBytes();
         for (var each : postponed)
             if (each.append instanceof Message.Append append)
                 bytes += LogWriter.bytesOf(append.entries());
@@ -261,10 +268,10 @@ final class RaftDriver implements LogWriter.Owner {
             handle(new Event.SpaceToLead(hasRoomToLead));
         }
         applier.onTick();
-        // The leader sends them again.
+        // Dropping appends is safe, because the leader sends them again.
         if (context.memory().freeBytes() < 0) postponed.clear();
         processPostponed();
-        if (!strain.skipsTick(core)) handle(new Event.Tick());
+        if (!strain.skipsTick(raft)) handle(new Event.Tick());
     }
 
     @Override
@@ -280,8 +287,9 @@ final class RaftDriver implements LogWriter.Owner {
                     new PeerMessage.Consensus(withAppliedIndex(envelope.message())));
     }
 
-    /// The core reports how far it delivered entries. Some of them may still wait for congested tables: a read on
-    /// this node would miss them, so `WAIT` must not count them.
+    /// Corrects the applied index in a heartbeat reply. Raft counts every entry that it has handed
+    /// over, but some may still wait in [EntryApplier]. A read on this node would miss those, so
+    /// Redis's `WAIT` must not count them.
     private Message withAppliedIndex(Message message) {
         return message instanceof Message.HeartbeatReply reply
                 && reply.appliedIndex() > storage.appliedIndex()

@@ -21,7 +21,9 @@ import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the parts of the node when the leader or the term changes, and holds the [LeaderTerm] while this node leads.
+/// Tells the parts of the node when the leader or the term changes. It creates a [LeaderTerm] when
+/// this node wins an election, and drops it when the node steps down, so that no duty of a leader
+/// outlives its term.
 final class TermChanges {
     private final NodeSettings settings;
     private final Platform platform;
@@ -33,7 +35,6 @@ final class TermChanges {
     private final Writes writes;
     private final VoterRules voterRules;
     private final Leadership leadership;
-    /// Null unless this node leads.
     private @Nullable LeaderTerm leading;
 
     TermChanges(NodeSettings settings, Platform platform, LocalState state, NodeContext context,
@@ -58,30 +59,30 @@ final class TermChanges {
         return leading;
     }
 
-    /// Called after each event that the core has handled.
-    void afterEvent(Raft core) {
-        leadership.update(core);
-        // Not within this event, and not as late as the next heartbeat, because writes wait for the
-        // upgrade.
+    /// Checks whether the event that Raft has just handled has changed the leader or the term.
+    void afterEvent(Raft raft) {
+        leadership.update(raft);
+        // Writes wait for the upgrade, so it cannot wait for the next heartbeat. It gets a task of
+        // its own, because it gives Raft another event.
         if (leading != null && leading.isUpgradeUrgent())
             platform.loop().execute(this::upgradeMachine);
     }
 
     private void upgradeMachine() {
-        var core = context.core();
-        if (leading != null && core != null) leading.upgradeMachine(core);
+        var raft = context.core();
+        if (leading != null && raft != null) leading.upgradeMachine(raft);
     }
 
-    private void changed(Raft core) {
+    private void changed(Raft raft) {
         var ended = leading;
-        leading = core.leads()
+        leading = raft.leads()
                 ? new LeaderTerm(leadership,
                         new MembershipChanges(settings, platform.ids(), state.storage(), context,
                                 events, voterRules, writes::membershipProposed),
                         new MachineUpgrade(settings.self(), state.machine(), time, context), time)
                 : null;
-        writes.leaderChanged(core, ended);
-        cluster.leaderChanged(core);
+        writes.leaderChanged(raft, ended);
+        cluster.leaderChanged(raft);
     }
 
     /// See [Leadership#handOver(NodeId, long, Consumer)].
@@ -89,7 +90,7 @@ final class TermChanges {
         leadership.handOver(to, deadlineNanos, done);
     }
 
-    /// Receives the newest version of the state machine that a node knows.
+    /// Notes the newest cluster version that a peer supports.
     void reported(NodeId from, int machineVersionMax) {
         if (leading != null) leading.reported(from, machineVersionMax);
     }
@@ -98,13 +99,13 @@ final class TermChanges {
         if (leading != null) leading.disconnected(peer);
     }
 
-    void onTick(Raft core) {
-        if (leading != null) leading.onTick(core);
+    void onTick(Raft raft) {
+        if (leading != null) leading.onTick(raft);
     }
 
-    void onHeartbeat(Raft core, long nowNanos) {
-        leadership.onHeartbeat(core, nowNanos);
-        if (leading != null) leading.onHeartbeat(core, nowNanos);
+    void onHeartbeat(Raft raft, long nowNanos) {
+        leadership.onHeartbeat(raft, nowNanos);
+        if (leading != null) leading.onHeartbeat(raft, nowNanos);
     }
 
     /// Answers the callers of membership changes and transfers, because the node stops.

@@ -14,62 +14,68 @@ import org.bellwether.storage.Stamp;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
-/// The node, as its parts see it. Used on the loop only.
+/// What every part of a node may ask of the node as a whole. Through it, a part reaches Raft and
+/// the log without depending on the classes that drive them. All methods are called on the loop.
 public interface NodeContext {
-    /// The consensus core; null before the node takes part, and after it has stopped.
+    /// Returns Raft while the node is running, and null before and after that. Any call that
+    /// answers a client or handles an event may stop the node.
     @Nullable
     Raft core();
 
-    /// Gives an event to the core and performs the effects.
+    /// Gives an event to Raft, and performs its effects before returning.
     void handle(Event event);
 
-    /// Appends a marker if this node leads, log and tables have space, and no long write is under
-    /// way. Check [#logHasRoom] first.
+    /// Appends a marker, which is an entry without writes of clients. This succeeds only if the
+    /// node leads, the log and the storage have space, and no slow write is running. The caller
+    /// checks [#logHasRoom] first.
     ///
     /// @return whether the entry was appended
     boolean propose(byte[] marker);
 
-    /// Like [#propose], for an entry that sets the clocks and removes rows if they have expired. It
-    /// may use the reserved space.
+    /// Works like [#propose], for an entry that sets the cluster's clocks and removes those of the
+    /// rows that have expired. This entry may use the log's reserved space.
     boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys);
 
     /// Returns the cluster's clocks now, as this node estimates them.
     Stamp now();
 
-    /// Whether the log accepts all writes. If not, the remaining space is reserved for deletes, compaction
-    /// and membership changes.
+    /// Returns whether the log accepts all writes, both here and on a majority. If not, the
+    /// remaining space is reserved for deletes, compaction and membership changes.
     boolean logHasRoom();
 
-    /// Whether records of this size fit into the log, including the reserved space.
+    /// Returns whether records of this size fit into the log, including its reserved space.
     boolean logHasRoomFor(long recordBytes);
 
-    /// The log entry of the membership that is applied.
+    /// Returns the last membership entry that this node has applied.
     Entry appliedMembership();
 
-    /// Whether this node's tables are correct, as far as it knows.
+    /// Returns false while the node suspects that its storage differs from that of its peers.
     boolean tablesAreTrusted();
 
     /// See [org.bellwether.api.KeyValueStore#writeLimits].
     Limits writeLimits();
 
-    /// Whether the leader must execute no write, because earlier large replies have not left yet.
+    /// Returns whether large replies still wait to be sent to peers or clients. The leader executes
+    /// no write meanwhile, because more replies would take more memory.
     boolean awaitsReplies();
 
     MemoryAccount memory();
 
     ProgramRunner programRunner();
 
-    /// The outcome for callers while the node cannot answer from its tables.
+    /// Returns the outcome that tells a caller why the node cannot serve it at this moment.
     Outcome.Overloaded notReady();
 
-    /// Has the node look at waiting requests at the end of this loop turn.
+    /// Asks the node to dispatch its waiting writes, reads and messages at the end of this turn of
+    /// the loop. Further calls in the same turn have no effect.
     void scheduleTurn();
 
     /// Runs a task unless the node has stopped. A failure stops the node.
     void guard(Runnable task);
 
+    /// Queues a message for a peer. The message may be lost.
     void send(NodeId to, PeerMessage message);
 
-    /// Stops the node.
+    /// Stops the node because of a failure, and answers all waiting callers.
     void fail(Throwable why);
 }
