@@ -150,11 +150,6 @@ final class SimulatedNetwork {
         return link != null && link.open && link.from == from;
     }
 
-    boolean isOpen(int from, int to) {
-        var endpoint = endpoints[from];
-        return endpoint != null && hasOpenLink(endpoint, to);
-    }
-
     private void open(SimulatedTransport from, SimulatedTransport to) {
         var old = links[from.node()][to.node()];
         if (old != null && !old.ended) {
@@ -238,10 +233,6 @@ final class SimulatedNetwork {
 
     void block(int from, int to) {
         blocked[from][to] = true;
-    }
-
-    boolean isBlocked(int from, int to) {
-        return blocked[from][to];
     }
 
     /// Both ends of the blocked links notice, as after a TCP timeout: all at the same time, as when

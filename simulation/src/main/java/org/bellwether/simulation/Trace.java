@@ -47,10 +47,6 @@ final class Trace {
         return digest;
     }
 
-    long count() {
-        return count;
-    }
-
     /// The last lines, or all lines if they were kept.
     List<String> lines() {
         if (keepAll) return List.copyOf(all);

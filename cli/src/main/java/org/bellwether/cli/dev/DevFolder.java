@@ -308,10 +308,6 @@ public final class DevFolder implements AutoCloseable {
         }
     }
 
-    Path dir() {
-        return dir;
-    }
-
     @Override
     public void close() {
         try {

@@ -127,10 +127,6 @@ public final class EventLoops implements AutoCloseable {
         return new EventLoops(kind, name, threads);
     }
 
-    public Kind kind() {
-        return kind;
-    }
-
     /// Returns the longest turn of the last 30 to 60 seconds: for how long a loop was busy without a look at its sockets.
     /// Called on the only loop.
     public long longestTurnNanos() {

@@ -199,12 +199,6 @@ public final class Channels implements Messages.Listener {
         }
     }
 
-    /// Number of subscribers to the channel itself, without patterns.
-    public int subscriberCount(Bytes channel) {
-        var subscribers = channels.get(channel);
-        return subscribers == null ? 0 : subscribers.all.size();
-    }
-
     public int patternCount() {
         return patterns.size();
     }
