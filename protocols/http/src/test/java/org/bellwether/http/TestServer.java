@@ -48,6 +48,7 @@ import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
+import org.bellwether.node.FaultyDisk;
 import org.bellwether.node.Node;
 import org.bellwether.node.NodeParts;
 import org.bellwether.node.ReplaceableParts;
@@ -75,7 +76,7 @@ final class TestServer implements AutoCloseable {
 
     final EventLoops loops;
     final DiskThread disk = new DiskThread();
-    final FullDisk folder;
+    final FaultyDisk folder;
     final Limits limits;
     final Address address;
     private final FolderDisk realFolder;
@@ -119,7 +120,7 @@ final class TestServer implements AutoCloseable {
         limits = setup.limits();
         loops = EventLoops.open("http-test", 1, setup.kind());
         realFolder = new FolderDisk(dir);
-        folder = new FullDisk(realFolder);
+        folder = new FaultyDisk(realFolder);
         var all = new ArrayList<Member>();
         for (int i = 1; i <= members; i++) {
             all.add(new Member(new NodeId(new UUID(0, i)), "n" + i, true,
