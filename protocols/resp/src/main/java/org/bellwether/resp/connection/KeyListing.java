@@ -118,7 +118,7 @@ public final class KeyListing implements Consumer<Outcome> {
             finish(new Outcome.Refused(new Refusal.OverLimit("reply", bytes,
                     Limits.RESP_REPLY_BYTES_MAX, "bytes of memory")));
         } else if (!reserve()) {
-            finish(request.outOfMemory());
+            finish(request.connection().memory().outOfMemory());
         } else if (keys.size() < Limits.SCAN_KEYS_MAX || count == countMax
                 || !request.isWanted()) {
             finish(new Outcome.Applied(
@@ -132,7 +132,7 @@ public final class KeyListing implements Consumer<Outcome> {
     private boolean reserve() {
         long more = Math.max(0, bytes - reservedBytes);
         reservedBytes += more;
-        return request.reserve(more);
+        return request.connection().memory().tryAddToResult(request, more);
     }
 
     private void finish(Outcome outcome) {
@@ -144,7 +144,7 @@ public final class KeyListing implements Consumer<Outcome> {
         count++;
         if (countsOnly) return;
         page.bulkString(key);
-        bytes += key.length() + RespRequest.KEY_BYTES;
+        bytes += key.length() + RequestMemory.KEY_BYTES;
     }
 
     private void writePages(Result pages, ReplyWriter out) {

@@ -14,11 +14,11 @@ final class PendingRequests {
     private static final int SCARCE_REPLIES_BYTES = 64 * 1024;
 
     private final RespBounds bounds;
-    private final ClientMemory memory;
+    private final ClientMemory allClients;
+    private final RequestMemory memory;
     private final ScriptWindow scripts = new ScriptWindow();
     private final Deque<RespRequest> waiting = new ArrayDeque<>();
     private final Deque<RespRequest> started = new ArrayDeque<>();
-    private long bytes;
     private long startedBytes;
     private int startedKeys;
     /// The size of a reply for each key, as far as recent ones tell.
@@ -28,8 +28,9 @@ final class PendingRequests {
     /// Whether one of the started reads was sent again as a write.
     private boolean hasRepeatedRead;
 
-    PendingRequests(RespBounds bounds, ClientMemory memory) {
+    PendingRequests(RespBounds bounds, ClientMemory allClients, RequestMemory memory) {
         this.bounds = bounds;
+        this.allClients = allClients;
         this.memory = memory;
     }
 
@@ -41,19 +42,9 @@ final class PendingRequests {
         return waiting.size() + started.size();
     }
 
-    /// Memory of the arguments, in bytes.
-    long bytes() {
-        return bytes;
-    }
-
     /// Memory of the requests with their arguments, in bytes.
     long heldBytes() {
-        return bytes + (long) RespRequest.OBJECT_BYTES * size();
-    }
-
-    /// Counts a new request. It is then either started or [enqueued][#enqueue].
-    void add(RespRequest request) {
-        bytes += request.bytes();
+        return memory.argumentBytes() + (long) RequestMemory.REQUEST_BYTES * size();
     }
 
     boolean hasWaiting() {
@@ -81,7 +72,7 @@ final class PendingRequests {
     }
 
     void dropWaiting() {
-        waiting.forEach(this::remove);
+        waiting.forEach(memory::release);
         waiting.clear();
     }
 
@@ -117,7 +108,7 @@ final class PendingRequests {
     private boolean hasRoomForReply() {
         long expected = startedKeys * replyBytesPerKey;
         return expected < SCARCE_REPLIES_BYTES
-                || expected < bounds.unsentBytesMax() && !memory.isScarce();
+                || expected < bounds.unsentBytesMax() && !allClients.isScarce();
     }
 
     ScriptWindow scripts() {
@@ -173,17 +164,11 @@ final class PendingRequests {
         startedBytes -= first.bytes();
         startedKeys -= first.keyCount();
         long size = first.keyCount() == 1
-                ? first.replyBytes()
-                : first.replyBytes() / first.keyCount();
+                ? first.resultBytes
+                : first.resultBytes / first.keyCount();
         replyBytesPerKey = Math.max(size, replyBytesPerKey - replyBytesPerKey / 8);
-        remove(first);
+        memory.release(first);
         return first;
-    }
-
-    /// Stops counting a request that is answered or dropped.
-    void remove(RespRequest request) {
-        bytes -= request.bytes();
-        request.releaseLongValue();
     }
 
     void onReplied(RespRequest request) {

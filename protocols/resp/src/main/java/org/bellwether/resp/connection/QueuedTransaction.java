@@ -10,11 +10,9 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Watch;
 import org.bellwether.frontend.Capability;
-import org.bellwether.frontend.connections.LongValueQuota.Reservation;
 import org.bellwether.frontend.security.CommandKind;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.jspecify.annotations.Nullable;
 
 /// The commands that a connection has queued since `MULTI`, and the keys that it watches. The store does not know
 /// of a watch: its revisions are kept here, and the leader checks them before it executes the transaction.
@@ -23,6 +21,7 @@ public final class QueuedTransaction {
     private static final int SPARED_SHARE = 8;
 
     private final RespPortState server;
+    private final RequestMemory memory;
     /// The usual limits, which watched keys have under all rules.
     private final Limits limits;
     private final Map<DatabaseKey, WatchedKey> watched = new LinkedHashMap<>();
@@ -31,8 +30,6 @@ public final class QueuedTransaction {
     /// Number and size of the queued arguments, without the names of the commands.
     private long arguments;
     private long argumentBytes;
-    /// Null unless the transaction is large, or is about to be.
-    private @Nullable Reservation reservation;
     private long watchedBytes;
     private boolean open;
     private boolean failed;
@@ -41,8 +38,9 @@ public final class QueuedTransaction {
 
     private record DatabaseKey(int database, Bytes key) {}
 
-    QueuedTransaction(RespPortState server) {
+    QueuedTransaction(RespPortState server, RequestMemory memory) {
         this.server = server;
+        this.memory = memory;
         this.limits = server.store().limits();
     }
 
@@ -61,8 +59,8 @@ public final class QueuedTransaction {
     }
 
     public long heldBytes() {
-        return bytes + watchedBytes + (long) RespRequest.OBJECT_BYTES * queued.size()
-                + (long) RespRequest.KEY_BYTES * watched.size();
+        return bytes + watchedBytes + (long) RequestMemory.REQUEST_BYTES * queued.size()
+                + (long) RequestMemory.KEY_BYTES * watched.size();
     }
 
     public boolean isOpen() {
@@ -111,7 +109,7 @@ public final class QueuedTransaction {
             throw refused;
         }
         queued.add(request);
-        request.markQueued();
+        request.onQueued();
         bytes += request.bytes();
         out.simpleString("QUEUED");
     }
@@ -153,21 +151,6 @@ public final class QueuedTransaction {
 
     boolean isLarge() {
         return heldBytes() > limits.respRequestBytesMax();
-    }
-
-    /// Asks for the memory of the largest transaction, so that this one can be completed.
-    ///
-    /// @return whether the memory is reserved
-    boolean reserve(RespConnection connection) {
-        if (reservation == null) reservation = connection.longValues().newReservation();
-        return reservation.reserve(server.store().writeLimits().requestBytesMax(),
-                connection::activate);
-    }
-
-    /// Keeps the reserved memory until `EXEC` is answered.
-    void passReservationTo(RespRequest exec) {
-        if (reservation != null) exec.setReservation(reservation, heldBytes());
-        reservation = null;
     }
 
     private void requireQueueable(RespRequest request) {
@@ -214,8 +197,7 @@ public final class QueuedTransaction {
         bytes = 0;
         arguments = 0;
         argumentBytes = 0;
-        if (reservation != null) reservation.release();
-        reservation = null;
+        memory.releaseTransaction();
         unwatch();
     }
 

@@ -75,7 +75,6 @@ final class ReplySender {
         session.tracking().sendInvalidations();
         while (pending.isFirstAnswered() && !isClogged()) {
             var first = pending.removeFirst();
-            connection.quota().replyWritten(first.replyBytes());
             if (connection.hidesErrorOf(first)) {
                 isSilent = true;
                 if (!first.blocks()) connection.onRequestDropped();

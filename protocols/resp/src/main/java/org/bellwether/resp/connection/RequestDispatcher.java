@@ -16,6 +16,7 @@ final class RequestDispatcher {
     private final PendingRequests pending;
     private final MessageOrder order;
     private final RespWriter out;
+    private final RequestMemory memory;
 
     RequestDispatcher(Session session, PendingRequests pending, MessageOrder order) {
         this.server = session.server();
@@ -23,6 +24,7 @@ final class RequestDispatcher {
         this.pending = pending;
         this.order = order;
         this.out = session.connection().out();
+        this.memory = session.connection().memory();
     }
 
     /// Called when the request may run beside those that are running.
@@ -81,7 +83,6 @@ final class RequestDispatcher {
     }
 
     private void startScript(RespRequest request, Action.ScriptStarter starter) {
-        request.onScriptStarting();
         start(request, (Action.Task) it -> {
             var denial = it.denial();
             if (denial != null) throw new CommandError(denial.error());
@@ -132,22 +133,23 @@ final class RequestDispatcher {
         // Also a read or write that was refused, or that `MULTI` has queued.
         server.onAnswered(request, Operation.OTHER, out.errorCount() - errors, System.nanoTime());
         order.endReply(session.isMute());
-        pending.remove(request);
+        memory.release(request);
     }
 
     private void start(RespRequest request, Action.Task task) {
-        if (session.isMute()) request.mute();
-        if (request.isExec()) session.multi().passReservationTo(request);
+        request.onStarting();
+        if (request.isExec()) memory.onExecStarting(request, session.multi().heldBytes());
         pending.onStarted(request);
         if (session.tracking().isTrackingReads())
-            request.track(request.isExec() ? session.multi().queued() : List.of(request));
+            request.tracking()
+                    .trackReadsOf(request.isExec() ? session.multi().queued() : List.of(request));
         try {
             task.start(request);
         } catch (CommandError refused) {
             request.refuse(refused);
         } catch (RuntimeException bug) {
             // The connection closes, and no answer will release this.
-            request.releaseLongValue();
+            memory.releaseReservation(request);
             throw bug;
         }
     }

@@ -7,13 +7,11 @@ import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
-import org.bellwether.frontend.connections.LongValueQuota.Reservation;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.protocol.ParseResult;
 import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.protocol.RequestParser;
-import org.jspecify.annotations.Nullable;
 
 /// Parses the requests of one connection, a few at a time, so that the store can look up all their keys together before
 /// the first request starts.
@@ -37,9 +35,6 @@ final class RequestReader {
     private final Deque<ReceivedBytes> unparsed = new ArrayDeque<>(1);
     private boolean isBatched;
     private int largeBytesInTurn;
-
-    /// For the request that has arrived in part, if it is large or has a long value.
-    private @Nullable Reservation reservation;
 
     RequestReader(RespPortState server, RespConnection connection) {
         this.server = server;
@@ -75,11 +70,9 @@ final class RequestReader {
     boolean awaitsMemory(boolean isNext) {
         var multi = connection.session().multi();
         if (multi.mayGrowLarge() && (isReceivingLargeRequest() || multi.isLarge()))
-            return !isNext || !multi.reserve(connection);
-        if (!isReceivingLargeRequest()) return false;
-        if (reservation == null && isNext) reservation = connection.longValues().newReservation();
-        return reservation == null
-                || !reservation.reserve(parser.bytesToReserve(), connection::activate);
+            return !isNext || !connection.memory().reserveTransaction();
+        return isReceivingLargeRequest()
+                && !connection.memory().reserveArriving(parser.bytesToReserve(), isNext);
     }
 
     /// Whether received bytes wait until a password is checked, or for [GetBatches].
@@ -177,10 +170,7 @@ final class RequestReader {
                     ? add(arguments, together)
                     : parsed instanceof ParseResult.TooLarge request && refuse(request, together);
         } while (continues && bytes.hasRemaining());
-        if (reservation != null && !together.isEmpty()) {
-            together.getFirst().setReservation(reservation, together.getFirst().bytes());
-            reservation = null;
-        }
+        if (!together.isEmpty()) connection.memory().onArrived(together.getFirst());
         prefetch(together);
         for (int i = 0; i < together.size() && !connection.isEnding(); i++)
             connection.onRequest(together.get(i));

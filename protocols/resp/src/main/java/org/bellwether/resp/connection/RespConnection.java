@@ -15,7 +15,6 @@ import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientSocket;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
-import org.bellwether.frontend.connections.LongValueQuota;
 import org.bellwether.frontend.connections.UnreadReplies;
 import org.bellwether.frontend.security.Login;
 import org.bellwether.resp.protocol.ParseResult;
@@ -50,7 +49,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final ClientQuota quota;
     private final ClientWrites writes;
     private final ConnectionWait blocking = new ConnectionWait(this);
-    private final LongValueQuota longValues;
+    private final RequestMemory memory;
     private final ConnectionPops pops;
     private final CeleryDetector celery = new CeleryDetector();
     private @Nullable ChannelHandlerContext context;
@@ -85,10 +84,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         this.server = server;
         this.pops = new ConnectionPops(server, this);
         this.reader = new RequestReader(server, this);
-        this.pending = new PendingRequests(server.bounds(), server.memory());
         this.quota = new ClientQuota(server.memory(), server.bounds().unsentBytesMax());
         this.writes = new ClientWrites(server.writes(), this::activate);
-        this.longValues = new LongValueQuota(server.memory(), this);
+        this.memory = new RequestMemory(server, this, quota);
+        this.pending = new PendingRequests(server.bounds(), server.memory(), memory);
         this.unreadReplies = new UnreadReplies(server.memory(), this, this::activate);
         this.timeouts = new ConnectionTimeouts(this, reader, pending, gracefulClose);
     }
@@ -132,7 +131,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         session().multi().dropQueued();
         quota.close();
         writes.close();
-        longValues.close();
+        memory.close();
         server.onClosed(this);
         activate();
     }
@@ -217,7 +216,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         request.setArrived(timeouts.lastReadNanos());
         celery.onRequest(request.arguments());
         pops.onRequest(request);
-        pending.add(request);
+        memory.addArguments(request);
         if (!pending.hasWaiting() && mayStart(request) && pending.mayStart(request)) {
             initialized(dispatcher).start(request);
         } else {
@@ -249,16 +248,12 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     // Memory.
 
-    ClientQuota quota() {
-        return quota;
-    }
-
     ClientWrites writes() {
         return writes;
     }
 
-    LongValueQuota longValues() {
-        return longValues;
+    RequestMemory memory() {
+        return memory;
     }
 
     @Override
@@ -407,7 +402,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         holdsReplies = session().subscriptions().awaitsConfirmation() && !isStopping;
         if (holdsReplies) return;
         sender().send(ending && pending.isEmpty());
-        longValues.onRepliesWritten();
+        memory.onRepliesWritten();
         // An ending connection discards what it reads, so that a client that still sends can read the replies.
         if ((ending || !isFull()) && !socket().isReading()
                 && ctx.channel().isActive()) {
@@ -427,7 +422,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         int bytesMax = authenticated
                 ? bounds.pipelineBytes()
                 : RequestLimits.beforeAuth().requestBytesMax();
-        return pending.size() >= bounds.pipelineMax() || pending.bytes() > bytesMax
+        return pending.size() >= bounds.pipelineMax() || memory.argumentBytes() > bytesMax
                 || !channel().isWritable() || !pending.isEmpty() && server.memory().isScarce();
     }
 

@@ -8,19 +8,14 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Result;
-import org.bellwether.api.Revision;
-import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.LongValueQuota.Reservation;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
-import org.bellwether.frontend.security.Right;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
@@ -30,7 +25,6 @@ import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.rights.Denial;
-import org.bellwether.resp.statistics.Counters;
 import org.jspecify.annotations.Nullable;
 
 /// One request, from its arrival to its reply. It is also the callback of the store, which saves an object per request.
@@ -40,19 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class RespRequest implements ReadCaller, PatientCaller {
     /// The default timeout of HTTP requests, too.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration LONG_VALUE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(30);
     private static final Outcome NO_LEADER = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
             "there is no leader, and an earlier request of this connection has waited for one");
-    /// Memory of a waiting request without its arguments: this object, the list of arguments, the place in a queue. A
-    /// queued `PING` takes 155 bytes in all.
-    static final int OBJECT_BYTES = 128;
-    /// Memory of an argument without its bytes: array header and reference.
-    private static final int ARGUMENT_BYTES = 24;
-    /// Memory of a key in a long reply without its bytes.
-    static final int KEY_BYTES = 48;
-
-    /// Later writes can wait until the client has read a larger reply to a write.
-    private static final int LARGE_REPLY_BYTES = 1024 * 1024;
     private static final String EXEC = "exec";
     private static final String WATCH = "watch";
 
@@ -63,7 +47,6 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     private final Action action;
     /// Whether the client may cache the keys that the request names.
     private final boolean isCacheable;
-    private boolean isQueued;
     /// At least 1, also for commands without keys.
     private final int keyCount;
     private final int bytes;
@@ -72,24 +55,33 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     /// The error reply if `command` is null.
     private final @Nullable String refusal;
 
+    private State state = State.RECEIVED;
     private @Nullable ReplyFormat format;
     private @Nullable Outcome outcome;
     private @Nullable Reply reply;
-    private List<Bytes> trackedKeys = List.of();
     private boolean writes;
-    /// Null until a script starts; see [#onlyReads].
-    private @Nullable Boolean startedAsRead;
+    private boolean startedAsRead;
     private boolean mute;
     private long arrivedNanos;
     private long startedNanos;
-    /// Null unless the client's tracking waits for the end of this write.
-    private @Nullable OwnWrite ownWrite;
-    /// Memory of the result, from its arrival until the reply is written.
-    private long replyBytes;
-    /// For a long value in the request or in its reply.
-    private @Nullable Reservation reservation;
+    private @Nullable RequestTracking tracking;
     /// See [#excessOfWrite].
     private @Nullable String excess;
+
+    // Only RequestMemory changes these two fields.
+    long resultBytes;
+    @Nullable
+    Reservation reservation;
+
+    /// ```
+    /// RECEIVED → RUNNING   the request may run beside the earlier ones of its connection
+    /// RUNNING  → ANSWERED  the store or the command has answered; the reply waits for its turn
+    /// RECEIVED → QUEUED    a transaction is open; its EXEC runs the command and replies for it
+    /// ```
+    /// A request ends as `RECEIVED` if it is dropped, or if [RequestDispatcher] replies at once.
+    private enum State {
+        RECEIVED, QUEUED, RUNNING, ANSWERED
+    }
 
     /// Writes a reply that is not the result of a single command of the store.
     @FunctionalInterface
@@ -107,7 +99,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         this.isCacheable = command.is(CommandFlag.READONLY)
                 && !(action instanceof Action.RunsScript) && !command.spec().keys().isEmpty();
         this.keyCount = command.spec().repeatedKeys(arguments.count());
-        this.bytes = bytes(arguments);
+        this.bytes = RequestMemory.bytesOf(arguments);
         this.isExec = command.name().equals(EXEC);
         this.blocks = command.is(CommandFlag.BLOCKING)
                 && ConnectionWait.callOf(action, arguments, false) != null;
@@ -146,14 +138,10 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         this.action = new Action.Immediate(isExec ? QueuedTransaction.aborted(refusal) : answer);
         this.isCacheable = false;
         this.keyCount = 1;
-        this.bytes = bytes(arguments);
+        this.bytes = RequestMemory.bytesOf(arguments);
         this.isExec = isExec;
         this.blocks = false;
         this.refusal = refusal;
-    }
-
-    private static int bytes(Arguments arguments) {
-        return arguments.totalBytes() + ARGUMENT_BYTES * arguments.count();
     }
 
     // For commands.
@@ -188,22 +176,18 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return isCacheable || hasEffectsInReply();
     }
 
-    /// Tracks the keys that these requests read, because the client may cache them.
-    void track(List<RespRequest> reading) {
-        var access = session().access();
-        trackedKeys = reading.stream().filter(each -> each.denialBeforeStart() == null)
-                .flatMap(RespRequest::readKeys).filter(key -> access.hasPattern(Right.READ, key))
-                .toList();
-        session().tracking().onRead(trackedKeys);
+    RequestTracking tracking() {
+        if (tracking == null) tracking = new RequestTracking(session());
+        return tracking;
     }
 
     /// Whether it was put aside for an `EXEC`.
     boolean isQueued() {
-        return isQueued;
+        return state == State.QUEUED;
     }
 
-    void markQueued() {
-        isQueued = true;
+    void onQueued() {
+        state = State.QUEUED;
     }
 
     Stream<Bytes> readKeys() {
@@ -213,8 +197,8 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     }
 
     public void write(Command command, ReplyFormat format) {
-        boolean isLong = session().limits().hasLongValue(command);
-        write(command, isLong ? LONG_VALUE_TIMEOUT : timeout(), format);
+        boolean isLarge = session().limits().hasLongValue(command);
+        write(command, isLarge ? LARGE_TIMEOUT : timeout(), format);
     }
 
     public void writeProgram(PoppingProgram program, ReplyFormat format) {
@@ -225,7 +209,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
 
     /// A request that has reserved memory is a large one.
     private Duration timeout() {
-        return reservation == null ? TIMEOUT : LONG_VALUE_TIMEOUT;
+        return reservation == null ? TIMEOUT : LARGE_TIMEOUT;
     }
 
     public void write(Command command, Duration timeout, ReplyFormat format) {
@@ -242,22 +226,11 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         } else if (connection.isLeaderless()) {
             accept(NO_LEADER);
         } else {
-            connection.writes().write(asOwnWrite(command), Ack.QUORUM, timeout, this);
+            var sent = session().tracking().sparesOwnWrites()
+                    ? tracking().withProbe(command)
+                    : command;
+            connection.writes().write(sent, Ack.QUORUM, timeout, this);
         }
-    }
-
-    /// The probe makes the command a transaction, which may then exceed the size of one entry.
-    private Command asOwnWrite(Command command) {
-        var tracking = session().tracking();
-        if (!tracking.sparesOwnWrites()
-                || !Capability.LARGE_REQUESTS.isIn(session().server().store())
-                || session().limits().hasLongValue(command))
-            return command;
-        if (ownWrite == null) {
-            ownWrite = new OwnWrite(tracking);
-            tracking.onWriteStarting();
-        }
-        return ownWrite.withProbe(command);
     }
 
     /// Sends a request again that has run as a read, and has turned out to be a write; see [Action.ScriptStarter#mayBecomeWrite].
@@ -383,11 +356,9 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     }
 
     public void answer(Reply reply) {
-        if (isAnswered()) throw new IllegalStateException("a request was answered twice");
-        session().tracking().onRead(trackedKeys);
+        requireUnanswered();
         this.reply = reply;
-        if (blocks) connection.onWaitEnded(this);
-        connection.activate();
+        onAnswered();
     }
 
     public void refuse(CommandError error) {
@@ -428,56 +399,19 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return connection.isEnding();
     }
 
-    /// Reserves memory for the reply.
-    ///
-    /// @return false if the clients already hold too much
-    boolean reserve(long bytes) {
-        if (!connection.quota().tryAddReply(bytes)) return false;
-        replyBytes += bytes;
-        return true;
-    }
-
-    /// The outcome of a read whose result does not fit into memory.
-    Outcome outOfMemory() {
-        return new Outcome.Overloaded(Outcome.Busy.FULL, "replies and requests of all Redis clients"
-                + " take more than " + session().server().memory().bytesMax() + " bytes");
-    }
-
     @Override
     public @Nullable Outcome refusal() {
-        return isWanted() && !connection.quota().isMemoryNearlyFull() ? null : outOfMemory();
+        return connection.memory().checkRead();
     }
 
     @Override
     public @Nullable Outcome refusal(long valueBytes) {
-        if (valueBytes > Limits.RESP_REPLY_BYTES_MAX) {
-            int bytesMax = Math.max(Limits.RESP_REPLY_BYTES_MAX,
-                    session().server().store().writeLimits().batchBytesMax());
-            if (valueBytes > bytesMax)
-                return new Outcome.Refused(
-                        new Refusal.OverLimit("reply", valueBytes, bytesMax, "bytes"));
-        }
-        return connection.quota().hasRoom(valueBytes) ? null : outOfMemory();
+        return connection.memory().checkResult(valueBytes);
     }
 
     @Override
     public boolean reserve(long valueBytes, Runnable reserved) {
-        if (reservation == null) reservation = connection.longValues().newReservation();
-        return reservation.reserveForStore(valueBytes, reserved);
-    }
-
-    /// Takes over the memory that was reserved while this request, or its transaction, arrived.
-    ///
-    /// @param usedBytes the rest is released
-    void setReservation(Reservation arrived, long usedBytes) {
-        if (reservation != null) reservation.release();
-        reservation = arrived;
-        arrived.shrinkTo(usedBytes);
-    }
-
-    /// Called when the request is answered or dropped.
-    void releaseLongValue() {
-        if (reservation != null) connection.longValues().releaseAfterReply(reservation);
+        return connection.memory().reserveResult(this, valueBytes, reserved);
     }
 
     /// A Redis client chooses no timeout, so its long read waits for its turn.
@@ -490,38 +424,31 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     }
 
     @Override
-    public Object connection() {
+    public RespConnection connection() {
         return connection;
     }
 
     @Override
     public void accept(Outcome ofStore) {
+        requireUnanswered();
+        var result = tracking == null ? ofStore : tracking.withoutProbe(ofStore);
+        if (writes && format != ReplyFormats.VALUE) result = withoutValue(result);
+        var memory = connection.memory();
+        outcome = writes ? memory.keepWrite(this, result) : memory.keepRead(this, result);
+        if (outcome instanceof Outcome.Applied(var found, var _))
+            session().server().counters().countLookups(found);
+        onAnswered();
+    }
+
+    private void requireUnanswered() {
         if (isAnswered()) throw new IllegalStateException("a request was answered twice");
-        var result = ownWrite == null ? ofStore : ownWrite.withoutProbe(ofStore);
-        var kept = writes && format != ReplyFormats.VALUE ? withoutValue(result) : result;
-        long more = bytes(kept) - replyBytes;
-        if (writes) {
-            connection.quota().addReply(more);
-            replyBytes += more;
-            if (replyBytes > LARGE_REPLY_BYTES) holdLargeReply();
-        } else if (!reserve(more)) {
-            // A read can fail at this point, because it has changed nothing.
-            kept = outOfMemory();
-        }
-        outcome = kept;
+    }
+
+    private void onAnswered() {
+        state = State.ANSWERED;
         if (blocks) connection.onWaitEnded(this);
-        if (kept instanceof Outcome.Applied(var found, var _)) counters().countLookups(found);
-        session().tracking().onRead(trackedKeys);
+        if (tracking != null) tracking.onAnswered();
         connection.activate();
-    }
-
-    private void holdLargeReply() {
-        if (reservation == null) reservation = connection.longValues().newReservation();
-        reservation.takeForReply(replyBytes);
-    }
-
-    private Counters counters() {
-        return session().server().counters();
     }
 
     /// Drops the current value from a failed condition if the reply does not show it.
@@ -531,14 +458,6 @@ public final class RespRequest implements ReadCaller, PatientCaller {
             return result;
         return new Outcome.Refused(
                 new Refusal.ConditionFailed(ReplyFormats.withoutValue(current), at));
-    }
-
-    private static long bytes(Outcome result) {
-        long bytes = result.valueBytes();
-        if (!(result instanceof Outcome.Applied(var found, var _))) return bytes;
-        return found instanceof Result.TypedPage page
-                ? bytes + (long) KEY_BYTES * page.keys().size()
-                : bytes;
     }
 
     // For the connection.
@@ -556,7 +475,9 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     public boolean onlyReads() {
         if (!(action instanceof Action.RunsScript(var starter)))
             return action instanceof Action.Reads;
-        return startedAsRead == null ? starter.onlyReads(session(), arguments) : startedAsRead;
+        return state == State.RECEIVED || state == State.QUEUED
+                ? starter.onlyReads(session(), arguments)
+                : startedAsRead;
     }
 
     /// Whether the request may turn out to be a write after it has started as a read.
@@ -572,9 +493,10 @@ public final class RespRequest implements ReadCaller, PatientCaller {
                 || command != null && command.is(ServedCommand.Trait.RUNS_AS_WRITE);
     }
 
-    /// Fixes the answer of [#onlyReads].
-    void onScriptStarting() {
+    void onStarting() {
         startedAsRead = onlyReads();
+        mute = session().isMute();
+        state = State.RUNNING;
     }
 
     /// Whether commands such as `PUBLISH` may run while the reply is written.
@@ -607,11 +529,6 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     /// Memory of the arguments, in bytes.
     int bytes() {
         return bytes;
-    }
-
-    /// Memory of the result, in bytes, until the reply is written.
-    long replyBytes() {
-        return replyBytes;
     }
 
     int keyCount() {
@@ -675,11 +592,6 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return failure() == Ending.UNKNOWN || failure() == Ending.UNAVAILABLE;
     }
 
-    /// Drops the reply, because the client has switched replies off.
-    void mute() {
-        mute = true;
-    }
-
     boolean isMute() {
         return mute;
     }
@@ -699,7 +611,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     }
 
     boolean isAnswered() {
-        return outcome != null || reply != null;
+        return state == State.ANSWERED;
     }
 
     void writeReply(ReplyWriter out) {
@@ -708,10 +620,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         } else {
             writeOutcome(out);
         }
-        if (ownWrite != null) {
-            session().tracking().onWriteEnded(
-                    outcome instanceof Outcome.Applied applied ? applied.at() : Revision.NONE);
-        }
+        if (tracking != null) tracking.onReplyWritten(outcome);
     }
 
     private void writeOutcome(ReplyWriter out) {

@@ -89,7 +89,7 @@ public final class Session implements CommandContext {
                 server.store().limits().channelBytesMax(), server.memory().bytesMax() / 2);
         this.tracking = new Tracking(connection, server.trackedKeys(),
                 server.store().limits().keyBytesMax());
-        this.multi = new QueuedTransaction(server);
+        this.multi = new QueuedTransaction(server, connection.memory());
         this.login = firstLogin();
         this.access = login.access().ofRedis();
     }

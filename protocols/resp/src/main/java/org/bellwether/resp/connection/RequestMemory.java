@@ -1,0 +1,204 @@
+package org.bellwether.resp.connection;
+
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.frontend.connections.ClientQuota;
+import org.bellwether.frontend.connections.LongValueQuota;
+import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.redis.toolkit.Arguments;
+import org.jspecify.annotations.Nullable;
+
+/// Takes and releases the memory of the requests of one connection.
+///
+/// A request holds memory for its arguments and for its result. If either is large, it also holds a
+/// reservation. [#release] ends all three, and the paths differ only in when that happens:
+///
+/// - **Reply:** [PendingRequests#removeFirst] releases the request when its reply is next. The
+///   reservation lasts until the reply has left the socket.
+/// - **Refusal:** An error is a reply like any other. [RequestDispatcher] releases the requests
+///   that it answers or refuses without starting them.
+/// - **Closed connection:** [PendingRequests#dropWaiting] releases the requests that have not
+///   started. The store still holds the started ones, so `removeFirst` releases each of them when
+///   its outcome has arrived. [#close] releases the reservations that belong to no such request.
+/// - **`MULTI`:** `QUEUED` is a reply, after which [QueuedTransaction#heldBytes] counts the
+///   arguments. A large transaction has one reservation, which passes to its `EXEC`. If no `EXEC`
+///   starts, [#releaseTransaction] releases it.
+///
+/// The amounts of a single request are fields of [RespRequest], which saves an object per request.
+final class RequestMemory {
+    /// A request takes this much beside its arguments: its object, their list, a place in a queue.
+    static final int REQUEST_BYTES = 128;
+    /// A key in a list takes this much beside its bytes.
+    static final int KEY_BYTES = 48;
+    /// An argument takes this much beside its bytes, for the array header and the reference.
+    private static final int ARGUMENT_BYTES = 24;
+    /// A larger reply to a write takes a reservation, so later writes may wait until it is read.
+    private static final int LARGE_REPLY_BYTES = 1024 * 1024;
+
+    private final RespPortState server;
+    private final RespConnection connection;
+    private final ClientQuota quota;
+    private final LongValueQuota reservations;
+    private long argumentBytes;
+    private @Nullable Reservation ofArrivingRequest;
+    private @Nullable Reservation ofTransaction;
+
+    RequestMemory(RespPortState server, RespConnection connection, ClientQuota quota) {
+        this.server = server;
+        this.connection = connection;
+        this.quota = quota;
+        this.reservations = new LongValueQuota(server.memory(), connection);
+    }
+
+    // Arguments.
+
+    static int bytesOf(Arguments arguments) {
+        return arguments.totalBytes() + ARGUMENT_BYTES * arguments.count();
+    }
+
+    void addArguments(RespRequest request) {
+        argumentBytes += request.bytes();
+    }
+
+    /// Returns the memory of the arguments of all pending requests.
+    long argumentBytes() {
+        return argumentBytes;
+    }
+
+    /// Asks for the memory of a large request that has begun to arrive.
+    ///
+    /// @param isNext whether all earlier requests are answered. They may need memory themselves, so
+    ///               the request asks only then
+    /// @return whether the memory is reserved
+    boolean reserveArriving(long bytes, boolean isNext) {
+        if (ofArrivingRequest == null && isNext) ofArrivingRequest = reservations.newReservation();
+        return ofArrivingRequest != null && ofArrivingRequest.reserve(bytes, connection::activate);
+    }
+
+    /// Passes the reservation of [#reserveArriving], if there is one, to the complete request.
+    void onArrived(RespRequest request) {
+        if (ofArrivingRequest == null) return;
+        pass(ofArrivingRequest, request, request.bytes());
+        ofArrivingRequest = null;
+    }
+
+    /// Asks for the memory of the largest transaction, so that the open one can be completed.
+    ///
+    /// @return whether the memory is reserved
+    boolean reserveTransaction() {
+        if (ofTransaction == null) ofTransaction = reservations.newReservation();
+        return ofTransaction.reserve(server.store().writeLimits().requestBytesMax(),
+                connection::activate);
+    }
+
+    /// Passes the reservation of the transaction, if there is one, to its `EXEC`.
+    void onExecStarting(RespRequest exec, long transactionBytes) {
+        if (ofTransaction == null) return;
+        pass(ofTransaction, exec, transactionBytes);
+        ofTransaction = null;
+    }
+
+    private static void pass(Reservation reservation, RespRequest request, long usedBytes) {
+        if (request.reservation != null) request.reservation.release();
+        request.reservation = reservation;
+        reservation.shrinkTo(usedBytes);
+    }
+
+    // Results.
+
+    /// Returns why the store should not begin a read, or null if it should.
+    @Nullable
+    Outcome checkRead() {
+        return connection.isOpen() && !quota.isMemoryNearlyFull() ? null : outOfMemory();
+    }
+
+    /// Returns why a read should stop after values of this size, or null if it may continue.
+    @Nullable
+    Outcome checkResult(long bytes) {
+        if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
+            int bytesMax = Math.max(Limits.RESP_REPLY_BYTES_MAX,
+                    server.store().writeLimits().batchBytesMax());
+            if (bytes > bytesMax)
+                return new Outcome.Refused(
+                        new Refusal.OverLimit("reply", bytes, bytesMax, "bytes"));
+        }
+        return quota.hasRoom(bytes) ? null : outOfMemory();
+    }
+
+    /// Asks for the memory of a large result before the store assembles it.
+    ///
+    /// @return whether the memory is reserved. If not, `onReserved` runs when it is
+    boolean reserveResult(RespRequest request, long bytes, Runnable onReserved) {
+        return reservationOf(request).reserveForStore(bytes, onReserved);
+    }
+
+    /// Counts a part of a result, and returns false instead if the clients hold too much.
+    boolean tryAddToResult(RespRequest request, long bytes) {
+        if (!quota.tryAddReply(bytes)) return false;
+        request.resultBytes += bytes;
+        return true;
+    }
+
+    /// Counts the outcome of a read and returns it. A read has changed nothing, so an error replaces
+    /// an outcome that does not fit.
+    Outcome keepRead(RespRequest request, Outcome outcome) {
+        boolean fits = tryAddToResult(request, bytesOf(outcome) - request.resultBytes);
+        return fits ? outcome : outOfMemory();
+    }
+
+    /// Counts the outcome of a write and returns it. It must not be lost, even beyond the limit.
+    Outcome keepWrite(RespRequest request, Outcome outcome) {
+        long bytes = bytesOf(outcome);
+        quota.addReply(bytes - request.resultBytes);
+        request.resultBytes = bytes;
+        if (bytes > LARGE_REPLY_BYTES) reservationOf(request).takeForReply(bytes);
+        return outcome;
+    }
+
+    Outcome outOfMemory() {
+        return new Outcome.Overloaded(Outcome.Busy.FULL, "replies and requests of all Redis clients"
+                + " take more than " + server.memory().bytesMax() + " bytes");
+    }
+
+    private static long bytesOf(Outcome outcome) {
+        return outcome instanceof Outcome.Applied(Result.TypedPage page, var _)
+                ? outcome.valueBytes() + (long) KEY_BYTES * page.keys().size()
+                : outcome.valueBytes();
+    }
+
+    private Reservation reservationOf(RespRequest request) {
+        if (request.reservation == null) request.reservation = reservations.newReservation();
+        return request.reservation;
+    }
+
+    // Release.
+
+    /// Releases a request that is answered or dropped.
+    void release(RespRequest request) {
+        argumentBytes -= request.bytes();
+        quota.replyWritten(request.resultBytes);
+        releaseReservation(request);
+    }
+
+    /// Releases the only part of a request's memory that can outlast its connection.
+    void releaseReservation(RespRequest request) {
+        if (request.reservation != null) reservations.releaseAfterReply(request.reservation);
+    }
+
+    /// Lets the reservations of released requests end when the socket has taken their replies.
+    void onRepliesWritten() {
+        reservations.onRepliesWritten();
+    }
+
+    void releaseTransaction() {
+        if (ofTransaction != null) ofTransaction.release();
+        ofTransaction = null;
+    }
+
+    /// Releases all reservations except those of the requests that the store still holds.
+    void close() {
+        reservations.close();
+    }
+}
