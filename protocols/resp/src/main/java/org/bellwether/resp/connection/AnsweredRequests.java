@@ -5,7 +5,11 @@ import java.util.Objects;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.frontend.connections.ClientPort;
+import org.bellwether.frontend.connections.RequestStatistics.Ending;
+import org.bellwether.frontend.connections.RequestStatistics.Operation;
 import org.bellwether.frontend.security.User;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
@@ -20,18 +24,54 @@ final class AnsweredRequests {
     private static final int MISSES_MAX = 1_024;
 
     private final RespNode node;
+    private final ClientPort<?> port;
     private final ClientStatistics statistics;
 
-    AnsweredRequests(RespNode node) {
+    AnsweredRequests(RespNode node, ClientPort<?> port) {
         this.node = node;
+        this.port = port;
         this.statistics = node.statistics();
     }
 
-    /// @param hasFailed whether its reply is an error
-    void add(RespRequest request, boolean hasFailed, long nowNanos) {
+    /// @param errors the number of errors in the reply
+    void add(RespRequest request, long errors, long nowNanos) {
+        statistics.counters().errors += errors;
+        var ending = errors == 0 ? Ending.OK : endingWithErrors(request);
+        addToCommand(request, ending != Ending.OK, nowNanos);
+        if (errors > 0) addIfRefusedWrite(request);
+        port.requests().record(operationOf(request), ending, nowNanos - request.arrivedNanos());
+    }
+
+    private static Operation operationOf(RespRequest request) {
+        // The dispatcher has replied at once, so even a read or a write has not reached the store.
+        if (!request.isAnswered()) return Operation.OTHER;
+        // This runs for every reply, and a switch over the types is slower.
+        if (request.action() instanceof Action.Reads) return Operation.READ;
+        if (request.action() instanceof Action.Writes) return Operation.WRITE;
+        return request.hasEffectsInReply() ? Operation.TRANSACTION : Operation.OTHER;
+    }
+
+    private static Ending endingWithErrors(RespRequest request) {
+        return switch (request.outcome()) {
+            case Outcome.NotLeader _, Outcome.Overloaded _ -> Ending.UNAVAILABLE;
+            case Outcome.Unknown _ -> Ending.UNKNOWN;
+            // The errors are those of single commands of the transaction.
+            case Outcome.Applied _ when request.isExec() -> Ending.OK;
+            case null, default -> Ending.REFUSED;
+        };
+    }
+
+    private void addIfRefusedWrite(RespRequest request) {
+        var excess = request.excessOfWrite();
+        if (excess != null) port.refusedWrites().add(excess);
+        if (request.outcome() instanceof Outcome.Refused(Refusal.StorageFull _))
+            port.refusedWrites().addWithoutSpace();
+    }
+
+    private void addToCommand(RespRequest request, boolean hasFailed, long nowNanos) {
         var command = request.command();
         if (command == null) {
-            var named = request.namedCommand();
+            var named = request.session().server().commands().find(request.arguments());
             if (named != null) statistics.commands().onRejected(named.name());
             return;
         }

@@ -84,11 +84,10 @@ final class ReplySender {
             long errors = out.errorCount();
             order.beginReply();
             first.writeReply(out);
-            server.onAnswered(first, first.operation(), out.errorCount() - errors,
-                    server.turnNanos());
+            server.answered().add(first, out.errorCount() - errors, server.turnNanos());
             order.endReply(isSilent || first.isMute());
             pending.onReplied(first);
-            if (first.foundNoLeader()) connection.onNoLeaderFound();
+            if (RespRequest.isNoLeader(first.outcome())) connection.onNoLeaderFound();
             session.tracking().sendInvalidations();
         }
     }

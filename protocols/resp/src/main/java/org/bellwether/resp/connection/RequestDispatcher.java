@@ -1,7 +1,6 @@
 package org.bellwether.resp.connection;
 
 import java.util.List;
-import org.bellwether.frontend.connections.RequestStatistics.Operation;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.CommandError;
@@ -130,8 +129,7 @@ final class RequestDispatcher {
         } catch (CommandError refused) {
             out.error(refused.reply());
         }
-        // Also a read or write that was refused, or that `MULTI` has queued.
-        server.onAnswered(request, Operation.OTHER, out.errorCount() - errors, System.nanoTime());
+        server.answered().add(request, out.errorCount() - errors, System.nanoTime());
         order.endReply(session.isMute());
         memory.release(request);
     }

@@ -20,8 +20,6 @@ import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.RateLimitedLogger;
-import org.bellwether.frontend.connections.RequestStatistics.Ending;
-import org.bellwether.frontend.connections.RequestStatistics.Operation;
 import org.bellwether.frontend.connections.WriteQueue;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.redis.command.CommandTable;
@@ -102,7 +100,6 @@ public final class RespPortState {
         this.feed = node.feed();
         this.loop = node.loop();
         this.counters = node.statistics().counters();
-        this.answered = new AnsweredRequests(node);
         this.security = ClusterSecurity.alwaysOpen(loop);
         this.setup = setup;
         masterNames.addAll(knownMasterNames());
@@ -114,6 +111,7 @@ public final class RespPortState {
         this.turnLimit = new TurnLimit(loop);
         this.clientPort = new ClientPort<>("Redis clients", setup.bounds().connectionsMax(),
                 setup.bounds().heldBytesMax());
+        this.answered = new AnsweredRequests(node, clientPort);
         this.dismissal = new ClientDismissal(clientPort, node);
         this.writes = new WriteQueue(store, loop, clientPort.memory(), true);
         this.getBatches = new GetBatches(this, answered);
@@ -185,15 +183,8 @@ public final class RespPortState {
         return turnNanos;
     }
 
-    /// @param errors number of errors in the reply
-    void onAnswered(RespRequest request, Operation operation, long errors, long nowNanos) {
-        counters.errors += errors;
-        answered.add(request, errors > 0 && !request.hasPartlyFailed(), nowNanos);
-        var excess = errors == 0 ? null : request.excessOfWrite();
-        if (excess != null) clientPort.refusedWrites().add(excess);
-        if (errors > 0 && request.lacksSpace()) clientPort.refusedWrites().addWithoutSpace();
-        clientPort.requests().record(operation,
-                errors == 0 ? Ending.OK : request.failure(), nowNanos - request.arrivedNanos());
+    AnsweredRequests answered() {
+        return answered;
     }
 
     // Memory.

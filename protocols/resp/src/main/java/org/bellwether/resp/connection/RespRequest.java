@@ -14,8 +14,6 @@ import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.frontend.connections.LongValueQuota.Reservation;
-import org.bellwether.frontend.connections.RequestStatistics.Ending;
-import org.bellwether.frontend.connections.RequestStatistics.Operation;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
@@ -27,12 +25,16 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.rights.Denial;
 import org.jspecify.annotations.Nullable;
 
-/// One request, from its arrival to its reply. It is also the callback of the store, which saves an object per request.
+/// Carries one request to the store, and keeps the answer until the reply is written. The request
+/// is itself the callback of the store, which saves an object.
 ///
-/// The connection writes the reply at the end of the turn. An error while a reply is written therefore cannot stop the
-/// node, which calls this object while it applies log entries.
+/// The connection writes the reply at the end of the turn. An error while a reply is written
+/// therefore cannot stop the node, which calls this object while it applies log entries.
+///
+/// [RequestMemory] takes and releases the memory of a request, [RequestTracking] serves clients
+/// that cache keys, and [AnsweredRequests] keeps the statistics.
 public final class RespRequest implements ReadCaller, PatientCaller {
-    /// The default timeout of HTTP requests, too.
+    /// HTTP requests have the same default timeout.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(30);
     private static final Outcome NO_LEADER = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
@@ -42,17 +44,17 @@ public final class RespRequest implements ReadCaller, PatientCaller {
 
     private final RespConnection connection;
     private Arguments arguments;
-    /// Null if the request names no command, or has the wrong number of arguments.
+    /// This is null if the request names no command, or has the wrong number of arguments.
     private final @Nullable ServedCommand command;
     private final Action action;
     /// Whether the client may cache the keys that the request names.
     private final boolean isCacheable;
-    /// At least 1, also for commands without keys.
+    /// A command without keys counts as one key.
     private final int keyCount;
     private final int bytes;
     private final boolean isExec;
     private final boolean blocks;
-    /// The error reply if `command` is null.
+    /// An invalid request is answered with this error.
     private final @Nullable String refusal;
 
     private State state = State.RECEIVED;
@@ -60,6 +62,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     private @Nullable Outcome outcome;
     private @Nullable Reply reply;
     private boolean writes;
+    /// A script can turn out to be a write, but it stays in the group in which it has started.
     private boolean startedAsRead;
     private boolean mute;
     private long arrivedNanos;
@@ -115,7 +118,8 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         this(connection, command, arguments, refusal, (_, _, out) -> out.error(refusal));
     }
 
-    /// Creates a request that exceeds a limit. An `EXEC` after a `WATCH` of this kind fails, because the keys are not watched.
+    /// Creates a request that exceeds a limit. An `EXEC` after a `WATCH` of this kind fails,
+    /// because the keys are not watched.
     static RespRequest tooLarge(RespConnection connection, ServedCommand command, Arguments names,
             Refusal.OverLimit excess) {
         boolean isWatch = command.name().equals(WATCH);
@@ -181,7 +185,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return tracking;
     }
 
-    /// Whether it was put aside for an `EXEC`.
+    /// Whether the request waits for an `EXEC`.
     boolean isQueued() {
         return state == State.QUEUED;
     }
@@ -201,9 +205,9 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         write(command, isLarge ? LARGE_TIMEOUT : timeout(), format);
     }
 
-    public void writeProgram(PoppingProgram program, ReplyFormat format) {
+    public void writeProgram(PoppingProgram script, ReplyFormat format) {
         this.format = format;
-        var command = connection.pops().begin(this, program);
+        var command = connection.pops().begin(this, script);
         if (command != null) write(command, format);
     }
 
@@ -233,7 +237,8 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         }
     }
 
-    /// Sends a request again that has run as a read, and has turned out to be a write; see [Action.ScriptStarter#mayBecomeWrite].
+    /// Sends a request again that has run as a read, and has turned out to be a write; see
+    /// [Action.ScriptStarter#mayBecomeWrite].
     public void repeatAsWrite(Command command, ReplyFormat format) {
         connection.onReadRepeated();
         write(command, format);
@@ -249,7 +254,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         read(read, this);
     }
 
-    /// Reads with the consistency of this connection, as one step of a longer command.
+    /// Reads with the consistency of this connection, for a command that takes several steps.
     public void read(Read read, Consumer<? super Outcome> callback) {
         var denied = denied(session().access().check(read));
         if (denied != null) {
@@ -347,7 +352,8 @@ public final class RespRequest implements ReadCaller, PatientCaller {
                 : command.denial(session().access(), session(), arguments);
     }
 
-    /// Returns why the client may not start this request; null if it may. The keys are checked later.
+    /// Returns why the client may not start this request; null if it may. The keys are checked
+    /// later.
     @Nullable
     Denial denialBeforeStart() {
         return command == null
@@ -383,18 +389,13 @@ public final class RespRequest implements ReadCaller, PatientCaller {
                         : excess;
     }
 
-    /// Whether the store has refused this write because it is full.
-    boolean lacksSpace() {
-        return outcome instanceof Outcome.Refused(Refusal.StorageFull _);
-    }
-
     /// Whether the client is still connected.
     public boolean isWanted() {
         return connection.isOpen();
     }
 
-    /// Whether the connection closes after this request. Its client may be gone, so the request must not wait without a
-    /// limit.
+    /// Whether the connection closes after this request. Its client may be gone, so the request
+    /// must not wait without a limit.
     public boolean isLastOfClient() {
         return connection.isEnding();
     }
@@ -414,7 +415,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return connection.memory().reserveResult(this, valueBytes, reserved);
     }
 
-    /// A Redis client chooses no timeout, so its long read waits for its turn.
+    /// A Redis client chooses no timeout, so its large read waits for its turn.
     @Override
     public long patienceNanos() {
         return writes || blocks
@@ -471,7 +472,8 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return blocks;
     }
 
-    /// Whether the request runs together with reads. For a script, the answer can change until it has started.
+    /// Whether the request runs together with reads. For a script, the answer can change until it
+    /// has started.
     public boolean onlyReads() {
         if (!(action instanceof Action.RunsScript(var starter)))
             return action instanceof Action.Reads;
@@ -504,7 +506,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return isExec || action instanceof Action.RunsScript;
     }
 
-    /// The command's name, or `NULL` for an invalid request, as `CLIENT LIST` shows it.
+    /// Returns the command's name, or `NULL` for an invalid request, as `CLIENT LIST` shows it.
     public String name() {
         return command == null ? "NULL" : command.name();
     }
@@ -517,7 +519,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return command == null ? List.of() : command.spec().keysIn(arguments);
     }
 
-    /// Null if the command has no keys.
+    /// Returns null if the command has no keys.
     public byte @Nullable [] firstKey() {
         if (command == null || command.spec().keys().isEmpty()) return null;
         var spec = command.spec().keys().getFirst();
@@ -526,7 +528,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return keys.isEmpty() ? null : keys.getFirst().array();
     }
 
-    /// Memory of the arguments, in bytes.
+    /// Returns the memory of the arguments, in bytes.
     int bytes() {
         return bytes;
     }
@@ -545,7 +547,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         startedNanos = nanos;
     }
 
-    /// Called if the request has waited behind others.
+    /// Notes when a request starts that has waited behind others.
     void setStarted(long nanos) {
         startedNanos = Math.max(startedNanos, nanos);
     }
@@ -554,44 +556,17 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return startedNanos;
     }
 
-    /// Returns the command that an invalid request names, or null.
-    @Nullable
-    ServedCommand namedCommand() {
-        return session().server().commands().find(arguments);
-    }
-
-    /// Whether the errors in the reply are those of single commands of a transaction.
-    boolean hasPartlyFailed() {
-        return isExec && outcome instanceof Outcome.Applied;
-    }
-
     long arrivedNanos() {
         return arrivedNanos;
     }
 
-    Operation operation() {
-        // Called for every reply; a switch over the types takes longer.
-        if (action instanceof Action.Reads) return Operation.READ;
-        if (action instanceof Action.Writes) return Operation.WRITE;
-        return hasEffectsInReply() ? Operation.TRANSACTION : Operation.OTHER;
-    }
-
-    /// Returns how the request ended if its reply has an error.
-    Ending failure() {
-        return switch (outcome) {
-            case Outcome.NotLeader _, Outcome.Overloaded _ -> Ending.UNAVAILABLE;
-            case Outcome.Unknown _ -> Ending.UNKNOWN;
-            // A command of the transaction has failed.
-            case Outcome.Applied _ when isExec -> Ending.OK;
-            case null, default -> Ending.REFUSED;
-        };
-    }
-
     /// Whether the request has failed because of a failover or an overload.
     boolean isInterrupted() {
-        return failure() == Ending.UNKNOWN || failure() == Ending.UNAVAILABLE;
+        return outcome instanceof Outcome.Unknown || outcome instanceof Outcome.NotLeader
+                || outcome instanceof Outcome.Overloaded;
     }
 
+    /// Whether the reply is dropped, because the client has switched replies off.
     boolean isMute() {
         return mute;
     }
@@ -599,10 +574,6 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     @Nullable
     Outcome outcome() {
         return outcome;
-    }
-
-    boolean foundNoLeader() {
-        return isNoLeader(outcome);
     }
 
     static boolean isNoLeader(@Nullable Outcome outcome) {
