@@ -10,7 +10,7 @@
   </parent>
   <artifactId>bellwether-storage</artifactId>
   <name>Bellwether · storage</name>
-  <description>The contract for tables, tables in memory, and access to files.</description>
+  <description>The contract for tables, tables in memory, and access to files and checks of them.</description>
   <properties>
     <tests.jar.phase>package</tests.jar.phase>
     <repository.root>../..</repository.root>

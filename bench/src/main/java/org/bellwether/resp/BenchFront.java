@@ -17,12 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.loop.EventLoops;
-import org.bellwether.frontend.loop.NettyLoop;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.protocol.ParseResult;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.protocol.RequestParser;
 import org.bellwether.resp.protocol.RespWriter;
+import org.bellwether.server.NettyLoop;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `PING`, `SET` and `GET` in front of another replicated map, with the sockets, parser and encoder of Bellwether: one

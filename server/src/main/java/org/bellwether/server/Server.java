@@ -38,7 +38,6 @@ import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.SharedMemory;
 import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.loop.EventLoops;
-import org.bellwether.frontend.loop.NettyLoop;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.SecuritySettings;

@@ -27,6 +27,7 @@ import org.bellwether.node.Node;
 import org.bellwether.node.redelivery.PopDelivery;
 import org.bellwether.node.redelivery.Recipient;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.PopTracker.TrackedPop;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -234,7 +235,7 @@ final class JobClients {
         }
 
         private void answer(Node node, PopDelivery delivery, Outcome outcome) {
-            if (!delivery.answered(outcome, PopDelivery::bytesOfPop)) {
+            if (!delivery.answered(outcome, TrackedPop::bytesOfPop)) {
                 world.after(20 * World.MILLI, this::pop);
             } else if (isClosed) {
                 delivery.abandon();

@@ -36,7 +36,6 @@ import org.bellwether.disk.FolderDisk;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.loop.EventLoops;
-import org.bellwether.frontend.loop.NettyLoop;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.NodeTls;
@@ -58,6 +57,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
+import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.raft.Membership;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -130,7 +130,7 @@ final class TestServer implements AutoCloseable {
         var identity = new Identity(SELF, membership.cluster());
         SegmentedLog.create(folder, LOG, identity, membership.bootstrapEntry());
         var eventLoop = loops.next();
-        var loop = new NettyLoop(eventLoop);
+        var loop = new ThreadLoop(eventLoop);
         var halted = new CompletableFuture<Throwable>();
         var random = new SplittableRandom();
         node = new Node(new NodeParts(

@@ -12,9 +12,9 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.frontend.loop.NettyLoop;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
@@ -29,7 +29,7 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     /// Returns waits that get their ticks from the loop, as long as it runs.
     Waits start(IoEventLoop loop, Machine machine) {
         var config = ClusterConfig.DEFAULT;
-        var waits = new Waits(new WaitParts(self, this, new NettyLoop(loop), machine, config,
+        var waits = new Waits(new WaitParts(self, this, new ThreadLoop(loop), machine, config,
                 store.limits(),
                 new SentRequests(self, config, Limits.DEFAULT, new UnknownOutcomes(), 1),
                 () -> false, _ -> {}));

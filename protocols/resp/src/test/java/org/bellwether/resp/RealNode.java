@@ -23,7 +23,6 @@ import org.bellwether.archive.exporting.Exports;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.loop.EventLoops;
-import org.bellwether.frontend.loop.NettyLoop;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
@@ -39,6 +38,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
+import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.raft.Membership;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.resp.connection.RespConfig;
@@ -78,7 +78,7 @@ public final class RealNode implements AutoCloseable {
         var identity = new Identity(SELF, membership.cluster());
         SegmentedLog.create(folder, LOG, identity, membership.bootstrapEntry());
         var eventLoop = loops.next();
-        var loop = new NettyLoop(eventLoop);
+        var loop = new ThreadLoop(eventLoop);
         var halted = new CompletableFuture<Throwable>();
         var random = new SplittableRandom();
         node = new Node(new NodeParts(

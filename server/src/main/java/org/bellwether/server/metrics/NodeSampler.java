@@ -32,8 +32,8 @@ import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.HistoryFigures;
 import org.bellwether.node.Node;
-import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.requests.UnknownOutcomes;
+import org.bellwether.request.PopTracker;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +105,7 @@ final class NodeSampler {
                 "Requests that were rejected for lack of memory.", account.rejections());
     }
 
-    private static void sampleRedelivery(Samples samples, Redelivery.Figures figures) {
+    private static void sampleRedelivery(Samples samples, PopTracker.Figures figures) {
         samples.gauge("bellwether_redelivery_kept_pops",
                 "Pops in the whole cluster that await confirmation or redelivery.",
                 figures.keptPops());

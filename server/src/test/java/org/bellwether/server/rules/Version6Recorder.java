@@ -20,8 +20,8 @@ import org.bellwether.api.Txn;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.call.PopRelease;
-import org.bellwether.machine.call.QueueRole;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.QueueRole;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.BadFrameException;
 

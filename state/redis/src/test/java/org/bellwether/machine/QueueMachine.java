@@ -21,10 +21,10 @@ import org.bellwether.api.Step;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.call.PopRelease;
-import org.bellwether.machine.call.QueueRole;
 import org.bellwether.machine.keyspace.KeptTotals;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.QueueRole;
 
 /// A leader with redelivery for the keys that begin with `q`, which plays lines of commands.
 final class QueueMachine {

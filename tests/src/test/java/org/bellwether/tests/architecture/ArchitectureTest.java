@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ class ArchitectureTest {
                     .outside(JDK),
             module("lua").uses("lua.library", "lua.syntax", "lua.tree", "lua.value").outside(JDK),
             module("fields").uses("api").outside(JDK),
-            module("request").uses("api").outside(JDK),
+            module("request").uses("fields", "api").outside(JDK),
             module("raft").uses("fields", "api").outside(JDK),
             module("disk").outside(JDK, SLF4J),
             module("memory").uses("api").outside(JDK),
@@ -204,7 +205,6 @@ class ArchitectureTest {
                     .uses("archive.backups.format", "archive.backups.store", "node.state",
                             "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            // A front end uses only the api.
             module("frontend.connections").uses("memory").uses("request", "api").outside(JDK,
                     "com.sun.management",
                     "jdk.net",
@@ -241,7 +241,7 @@ class ArchitectureTest {
             respPart("resp.rights").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
             respPart("resp.connection").uses("memory")
-                    .uses("node.redelivery", "machine.call", "request", "fields")
+                    .uses("request", "fields")
                     .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
                     .uses("resp.rights", "resp.pubsub", "resp.protocol",
@@ -257,7 +257,7 @@ class ArchitectureTest {
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("resp.commands").uses("memory").uses("node.redelivery", "machine.call")
+            respPart("resp.commands").uses("memory").uses("request")
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
                     .uses("resp.scripts", "resp.cluster", "resp.table",
@@ -271,12 +271,12 @@ class ArchitectureTest {
                             "frontend.connections", "frontend.security", "frontend.tls")
                     .outside(SLF4J, NETTY),
             module("frontend.loop")
-                    .uses("frontend", "frontend.connections", "node.loop", "disk", "api").outside(
+                    .uses("frontend", "frontend.connections", "disk", "api").outside(
                             JDK,
                             SLF4J,
                             NETTY),
             module("server.metrics").uses("checks", "node.queues").uses("memory")
-                    .uses("node.requests", "node.redelivery", "archive.backups")
+                    .uses("node.requests", "node.redelivery", "request", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
@@ -429,7 +429,7 @@ class ArchitectureTest {
 
     /// A part of the front end for Redis clients.
     private static Module respPart(String name) {
-        return module(name).uses("redis.command", "redis.toolkit", "redis.glob", "machine.number",
+        return module(name).uses("redis.command", "redis.toolkit", "redis.glob",
                 "frontend", "api").outside(JDK);
     }
 
@@ -484,6 +484,33 @@ class ArchitectureTest {
                 .resideInAPackage(ROOT + ".machine..").check(OURS);
         noClasses().that().resideInAPackage(ROOT + ".machine..").should().dependOnClassesThat()
                 .resideInAPackage(ROOT + ".raft..").check(OURS);
+    }
+
+    /// The other tests hold the code to the table, so this one keeps exceptions out of the table.
+    @Test
+    void frontEndsUseNoPackageOfTheNode() throws IOException {
+        var frontEnds = packagesIn("protocols");
+        var forbidden = new TreeSet<String>();
+        for (var directory : List.of("replication", "state/machine", "state/storage-rocksdb",
+                "state/storage/src/main/java/org/bellwether/storage")) {
+            var ofNode = packagesIn(directory);
+            for (var module : MODULES) {
+                if (!frontEnds.contains(Module.packageOf(module.name()))) continue;
+                module.allowed().stream().filter(ofNode::contains)
+                        .forEach(used -> forbidden.add(module + " may use " + used));
+            }
+        }
+        assertEquals(Set.of(), forbidden);
+    }
+
+    /// Returns the packages of the main code below a directory of the repository.
+    private static Set<String> packagesIn(String directory) throws IOException {
+        var packages = sourceFiles("src/main").stream()
+                .filter(file -> file.startsWith(Path.of("..", directory)))
+                .map(file -> String.valueOf(file.getParent()).replace(File.separatorChar, '.'))
+                .map(path -> path.substring(path.indexOf(ROOT))).collect(Collectors.toSet());
+        assertTrue(!packages.isEmpty(), "no package in " + directory);
+        return packages;
     }
 
     @Test

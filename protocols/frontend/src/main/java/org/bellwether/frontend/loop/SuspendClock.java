@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Where the program may not call native functions, and on other systems, this is
 /// `System.nanoTime`. For one thread at a time.
-final class SuspendClock {
+public final class SuspendClock {
     private static final int CLOCK_BOOTTIME = 7;
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final @Nullable MethodHandle CLOCK_GETTIME = find();
@@ -54,7 +54,7 @@ final class SuspendClock {
     }
 
     /// Returns nanoseconds from an arbitrary origin, which differs from that of `System.nanoTime`.
-    long nanoTime() {
+    public long nanoTime() {
         var clock = CLOCK_GETTIME;
         if (clock == null) return System.nanoTime();
         if (!read(clock, time)) throw new IllegalStateException("CLOCK_BOOTTIME cannot be read");

@@ -21,11 +21,11 @@ import org.bellwether.frontend.connections.ProcessUsage;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.Right;
 import org.bellwether.memory.MemoryUse;
-import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.request.PopTracker;
 import org.bellwether.resp.cluster.ReplicationView;
 import org.bellwether.resp.connection.RespConfig;
 import org.bellwether.resp.connection.RespConnection;
@@ -297,7 +297,7 @@ final class InfoCommand {
         line("evicted_clients", server.counters().evicted);
         var redelivery = server.node().redelivery();
         var pops = redelivery == null
-                ? new Redelivery.Figures(0, 0, 0, 0, 0)
+                ? new PopTracker.Figures(0, 0, 0, 0, 0)
                 : redelivery.figures();
         lineAboutKeys("redelivery_kept_pops", pops.keptPops());
         lineAboutKeys("redelivery_kept_bytes", pops.keptBytes());

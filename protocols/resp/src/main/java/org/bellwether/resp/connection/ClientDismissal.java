@@ -66,7 +66,7 @@ public final class ClientDismissal {
 
     boolean isQuorumEnding() {
         var redelivery = respNode.redelivery();
-        return redelivery != null && redelivery.stops().endsQuorum();
+        return redelivery != null && redelivery.isQuorumEnding();
     }
 
     boolean isNodeGoing() {

@@ -14,14 +14,14 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.StoreCall;
-import org.bellwether.machine.call.QueueRole;
-import org.bellwether.node.redelivery.PopDelivery;
-import org.bellwether.node.redelivery.Recipient;
-import org.bellwether.node.redelivery.Redelivery;
+import org.bellwether.request.PopTracker;
+import org.bellwether.request.PopTracker.PoppingClient;
+import org.bellwether.request.PopTracker.TrackedPop;
+import org.bellwether.request.QueueRole;
 import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
 
-/// Tells [Redelivery] what becomes of the replies to one connection's pops.
+/// Tells [PopTracker] what becomes of the replies to one connection's pops.
 ///
 /// Any program may turn out to be a pop. A scheduler moves its jobs with further commands, and a pool
 /// lends its connection to workers in between. So only the same program confirms such a pop.
@@ -37,18 +37,18 @@ final class ConnectionPops {
     /// The pops whose replies are not written yet.
     private final Map<RespRequest, RunningPop> running = new HashMap<>();
     /// The pops whose replies are in the connection's buffer.
-    private final List<PopDelivery> written = new ArrayList<>(0);
+    private final List<TrackedPop> written = new ArrayList<>(0);
     /// Null until the first pop with redelivery.
-    private @Nullable Recipient recipient;
+    private @Nullable PoppingClient recipient;
     /// Null until the first program with redelivery.
-    private @Nullable Recipient programRecipient;
+    private @Nullable PoppingClient programRecipient;
     /// The [#identityOf] the last program that has popped; 0 before.
     private int poppingProgram;
     private boolean isClientGone;
     private boolean hasDroppedRequest;
     private boolean checksLimit;
 
-    private record RunningPop(PopDelivery delivery, ToIntFunction<Bytes> keptBytes) {}
+    private record RunningPop(TrackedPop delivery, ToIntFunction<Bytes> keptBytes) {}
 
     ConnectionPops(RespPortState server, RespConnection connection) {
         this.server = server;
@@ -112,7 +112,7 @@ final class ConnectionPops {
             redelivery.onOverLimit();
             return call;
         }
-        running.put(request, new RunningPop(delivery, PopDelivery::bytesOfPop));
+        running.put(request, new RunningPop(delivery, TrackedPop::bytesOfPop));
         return delivery.keeping(call);
     }
 
@@ -178,7 +178,7 @@ final class ConnectionPops {
         return false;
     }
 
-    /// See [Redelivery#onRequestDropped].
+    /// See [PopTracker#onRequestDropped].
     void onRequestDropped() {
         var redelivery = server.node().redelivery();
         if (redelivery != null && !hasDroppedRequest) redelivery.onRequestDropped();
@@ -195,7 +195,7 @@ final class ConnectionPops {
         var sending = List.copyOf(written);
         written.clear();
         connection.socket().whenDone(write, () -> sending
-                .forEach(write.isSuccess() ? PopDelivery::sent : PopDelivery::abandon));
+                .forEach(write.isSuccess() ? TrackedPop::sent : TrackedPop::abandon));
     }
 
     /// A client that has closed its sending side looks the same as one that has died.
@@ -209,7 +209,7 @@ final class ConnectionPops {
         onClientGone();
         running.values().forEach(pop -> pop.delivery.abandon());
         running.clear();
-        written.forEach(PopDelivery::abandon);
+        written.forEach(TrackedPop::abandon);
         written.clear();
     }
 }

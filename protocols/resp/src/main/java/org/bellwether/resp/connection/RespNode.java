@@ -22,7 +22,7 @@ import org.bellwether.frontend.Capability;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.memory.MemoryUse;
-import org.bellwether.node.redelivery.Redelivery;
+import org.bellwether.request.PopTracker;
 import org.bellwether.resp.nodes.AppliedRevisions;
 import org.bellwether.resp.nodes.NodeNotices;
 import org.bellwether.resp.nodes.NodeQueries;
@@ -58,7 +58,7 @@ public final class RespNode {
     /// Whether the local values wait for the end of an upgrade.
     private boolean awaitsUpgrade;
     private @Nullable Exports exports;
-    private @Nullable Redelivery redelivery;
+    private @Nullable PopTracker redelivery;
     private @Nullable MemoryAccount memory;
     private long dataPeakBytes;
     private long lastId;
@@ -117,12 +117,12 @@ public final class RespNode {
         return exports;
     }
 
-    public void setRedelivery(Redelivery ofNode) {
+    public void setRedelivery(PopTracker ofNode) {
         redelivery = ofNode;
     }
 
     /// Returns null if this node has none.
-    public @Nullable Redelivery redelivery() {
+    public @Nullable PopTracker redelivery() {
         return redelivery;
     }
 

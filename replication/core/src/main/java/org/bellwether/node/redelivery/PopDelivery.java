@@ -7,14 +7,12 @@ import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.KeepingPop;
-import org.bellwether.machine.call.QueueRole;
+import org.bellwether.request.PopTracker.TrackedPop;
+import org.bellwether.request.QueueRole;
 import org.jspecify.annotations.Nullable;
 
-/// One pop of a client of this node, from its start until it is confirmed or given up. The front end
-/// calls [#sent] or [#abandon] for each. Used on the loop only.
-public final class PopDelivery {
-    /// The longest reply without an element is `$-1` and a line break.
-    private static final int EMPTY_REPLY_BYTES_MAX = 5;
+/// One pop of a client of this node, from its start until it is confirmed or given up.
+public final class PopDelivery implements TrackedPop {
     /// The confirmation of small members takes far longer than their size says.
     private static final int MEMBER_COST_FACTOR = 16;
 
@@ -32,26 +30,18 @@ public final class PopDelivery {
         this.id = id;
     }
 
-    /// Returns the call to give to the store in place of the client's.
+    @Override
     public StoreCall keeping(StoreCall pop) {
         mayHaveMembers = QueueRole.of(pop.signature().redisName()) != QueueRole.LIST_POP;
         return KeepingPop.of(pop, id);
     }
 
+    @Override
     public PopId id() {
         return id;
     }
 
-    /// Returns the size of the reply to a pop command; 0 if it has no elements.
-    public static int bytesOfPop(Bytes reply) {
-        return reply.length() > EMPTY_REPLY_BYTES_MAX ? reply.length() : 0;
-    }
-
-    /// Takes the outcome of the write, and [abandons][#abandon] a pop without elements.
-    ///
-    /// @param outcome   null if the front end has answered by itself
-    /// @param keptBytes finds the size of the elements in the write's output
-    /// @return whether there are elements to send
+    @Override
     public boolean answered(@Nullable Outcome outcome, ToIntFunction<Bytes> keptBytes) {
         bytes = outcome instanceof Outcome.Applied(Result.Output(var output), var _)
                 ? keptBytes.applyAsInt(output)
@@ -65,12 +55,12 @@ public final class PopDelivery {
         return mayHaveMembers ? (long) MEMBER_COST_FACTOR * bytes : bytes;
     }
 
-    /// The socket has taken the whole reply, and the client had not closed it before.
+    @Override
     public void sent() {
         owner.sent(this);
     }
 
-    /// The client gets no elements. Popped elements return, even if the pop commits later.
+    @Override
     public void abandon() {
         owner.forget(this);
     }

@@ -2,10 +2,11 @@ package org.bellwether.node.redelivery;
 
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import org.bellwether.request.PopTracker;
 import org.jspecify.annotations.Nullable;
 
 /// One connection that pops from queues with redelivery. Used on the loop only.
-public final class Recipient {
+public final class Recipient implements PopTracker.PoppingClient {
     /// Sent and not decided; oldest first.
     final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
     private final Redelivery owner;
@@ -16,10 +17,9 @@ public final class Recipient {
         this.owner = owner;
     }
 
-    /// Called when any pop arrives. That shows that the client has read the reply before it, unless it
-    /// pipelines its pops. Those wait for the timer, as long as the node has room for them.
-    ///
-    /// @param overlaps whether an earlier pop of the connection has no reply yet
+    /// A pop shows that the client has read the reply before it, unless it pipelines its pops.
+    /// Those wait for the timer, as long as the node has room for them.
+    @Override
     public void onNextPop(boolean overlaps) {
         pipelines |= overlaps;
         // Their timer has run out, and a client that still pops has survived the failure.
@@ -28,14 +28,12 @@ public final class Recipient {
         if (!sent.isEmpty() && (!pipelines || owner.isHalfFull())) owner.confirm(sent.getFirst());
     }
 
-    /// Begins a pop that redelivery [covers][Redelivery#covers].
-    ///
-    /// @return null if the node has too many, so that the pop must run without protection
+    @Override
     public @Nullable PopDelivery begin() {
         return owner.begin(this);
     }
 
-    /// Called when either side has closed the connection.
+    @Override
     public void close() {
         if (isClosed) return;
         isClosed = true;

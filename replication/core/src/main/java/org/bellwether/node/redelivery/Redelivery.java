@@ -15,10 +15,11 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.PopRelease;
-import org.bellwether.machine.call.QueueRole;
 import org.bellwether.machine.keyspace.KeptTotals;
 import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.PopTracker;
+import org.bellwether.request.QueueRole;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// connection's next pop, or after 3 s. If a node has failed around that time, the pop is *in doubt*
 /// instead: it returns if the connection closes within 30 s. To return a pop, this class forgets it, as
 /// a crash does, and [OrphanSweep] finds it.
-public final class Redelivery {
+public final class Redelivery implements PopTracker {
     private static final Logger log = LoggerFactory.getLogger(Redelivery.class);
     private static final long CONFIRM_NANOS = Duration.ofSeconds(3).toNanos();
     /// Before the quorum ends, a worker has this long to record its last job.
@@ -65,11 +66,6 @@ public final class Redelivery {
     private long nextWarningNanos;
     private boolean isStopping;
 
-    /// @param keptPops  in the whole cluster, like `keptBytes`
-    /// @param confirmed by this process, like `returned` and `unprotected`
-    public record Figures(long keptPops, long keptBytes, long confirmed, long returned,
-            long unprotected) {}
-
     public Redelivery(RedeliveryParts parts) {
         this.parts = parts;
         this.failures = new FailureWatch(parts.platform().loop(), parts.context());
@@ -79,7 +75,7 @@ public final class Redelivery {
 
     // For front ends.
 
-    /// Whether the call is a pop that may take from a queue with redelivery.
+    @Override
     public boolean covers(StoreCall call) {
         if (queues.isOff()) return false;
         var role = QueueRole.of(call.signature().redisName());
@@ -90,22 +86,22 @@ public final class Redelivery {
         return false;
     }
 
+    @Override
     public boolean covers(Bytes key) {
         return queues.cover(key);
     }
 
-    /// Whether scripts, transactions and sorted sets have redelivery. Only the leader learns which
-    /// keys a script uses.
+    @Override
     public boolean coversPrograms() {
         return !queues.isOff() && parts.machine().version() >= RulesVersion.V7;
     }
 
-    /// Whether a pop would run without protection now, because too many are not confirmed.
+    @Override
     public boolean isFull() {
         return known.size() >= Limits.KEPT_POPS_MAX || kept.bytes() >= keptBytesMax;
     }
 
-    /// Counts a pop that runs without protection, because it exceeds a limit.
+    @Override
     public void onOverLimit() {
         unprotected++;
         if (failures.nowNanos() < nextWarningNanos) return;
@@ -115,17 +111,23 @@ public final class Redelivery {
                 + " `bell queues` shows the queue without protection", unprotected);
     }
 
+    @Override
+    public boolean isQuorumEnding() {
+        return stops.endsQuorum();
+    }
+
+    @Override
     public Recipient newRecipient() {
         return new Recipient(this);
     }
 
-    /// Called when a connection closes on a request with which a worker may have recorded its job. The
-    /// worker then drops that job, on whichever node it has popped it. So this counts as a failure.
+    @Override
     public void onRequestDropped() {
         failures.noteFailure();
         tellPeers(new PeerMessage.RequestDropped());
     }
 
+    @Override
     public Figures figures() {
         return new Figures(kept.pops(), kept.bytes(), confirmed, sweep.returned(), unprotected);
     }

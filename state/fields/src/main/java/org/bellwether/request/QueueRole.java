@@ -1,4 +1,4 @@
-package org.bellwether.machine.call;
+package org.bellwether.request;
 
 /// The part that a Redis command can play when a worker takes jobs from a queue.
 public enum QueueRole {

@@ -1,10 +1,11 @@
-package org.bellwether.frontend.loop;
+package org.bellwether.server;
 
 import io.netty.channel.IoEventLoop;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import org.bellwether.frontend.loop.SuspendClock;
 import org.bellwether.node.loop.Loop;
 
 /// Runs a node on a Netty event loop, together with the node's sockets.

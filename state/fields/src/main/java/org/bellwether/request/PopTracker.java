@@ -1,0 +1,87 @@
+package org.bellwether.request;
+
+import java.util.function.ToIntFunction;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.StoreCall;
+import org.bellwether.fields.PopId;
+import org.jspecify.annotations.Nullable;
+
+/// The contract through which a front end tells its node what becomes of popped jobs, so that the
+/// node can confirm or return them (ADR 32). All methods are called on the event loop.
+public interface PopTracker {
+    /// Whether the call is a pop that may take from a queue with redelivery.
+    boolean covers(StoreCall call);
+
+    boolean covers(Bytes key);
+
+    /// Whether scripts, transactions and sorted sets have redelivery. Only the leader learns which
+    /// keys a script uses.
+    boolean coversPrograms();
+
+    /// Whether a pop would run without protection now, because too many are not confirmed.
+    boolean isFull();
+
+    /// Whether planned stops are about to end the quorum, after which no pop can be confirmed.
+    boolean isQuorumEnding();
+
+    PoppingClient newRecipient();
+
+    /// Counts a pop that runs without protection, because it exceeds a limit.
+    void onOverLimit();
+
+    /// Reports that a connection has closed on a request with which a worker may have recorded its
+    /// job. The worker then drops that job, wherever it has popped it, so this counts as a failure.
+    void onRequestDropped();
+
+    Figures figures();
+
+    /// @param keptPops  in the whole cluster, like `keptBytes`
+    /// @param confirmed by this process, like `returned` and `unprotected`
+    record Figures(long keptPops, long keptBytes, long confirmed, long returned,
+            long unprotected) {}
+
+    /// One connection that pops from queues with redelivery.
+    interface PoppingClient {
+        /// Reports the arrival of any pop.
+        ///
+        /// @param overlaps whether an earlier pop of the connection has no reply yet
+        void onNextPop(boolean overlaps);
+
+        /// Begins a pop that redelivery covers.
+        ///
+        /// @return null if the node has too many, so that the pop must run without protection
+        @Nullable
+        TrackedPop begin();
+
+        /// Reports that either side has closed the connection.
+        void close();
+    }
+
+    /// One pop, which the front end must end with [#sent] or [#abandon].
+    interface TrackedPop {
+        /// Returns the size of the reply to a pop command, or 0 if it has no elements.
+        static int bytesOfPop(Bytes reply) {
+            // No reply without an element is longer than this one.
+            return reply.length() > "$-1\r\n".length() ? reply.length() : 0;
+        }
+
+        PopId id();
+
+        /// Returns the call to give to the store in place of the client's.
+        StoreCall keeping(StoreCall pop);
+
+        /// Takes the outcome of the write, and [abandons][#abandon] a pop without elements.
+        ///
+        /// @param outcome   null if the front end has answered by itself
+        /// @param keptBytes finds the size of the elements in the write's output
+        /// @return whether there are elements to send
+        boolean answered(@Nullable Outcome outcome, ToIntFunction<Bytes> keptBytes);
+
+        /// The socket has taken the whole reply, and the client had not closed it before.
+        void sent();
+
+        /// The client gets no elements. Popped elements return, even if the pop commits later.
+        void abandon();
+    }
+}
