@@ -1,13 +1,14 @@
 package org.bellwether.node;
 
 import org.bellwether.node.writes.WriteOrder;
+import org.bellwether.transport.Addressee;
 
 /// Sends later writes to the new leader at once, while the former leader still forwards earlier
 /// ones.
 public final class MovingWrites extends WriteOrder {
     @Override
-    public int hops(long leaderTerm) {
-        return 1;
+    public Addressee addressee(long leaderTerm) {
+        return new Addressee.AnyLeader(1);
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.raft.BuggyCore;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
+import org.bellwether.transport.Addressee;
 import org.jspecify.annotations.Nullable;
 
 /// A bug that the simulation must find, with the scenario that brings it to light.
@@ -151,8 +152,8 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         "has lost a job|is not linearizable",
                         Wiring.REAL.withOrders(() -> new WriteOrder() {
                             @Override
-                            public int hopsOfClaim(long leaderTerm) {
-                                return 0;
+                            public Addressee addresseeOfPop(long leaderTerm) {
+                                return Addressee.AnyLeader.UNSENT;
                             }
                         })),
                 new PlantedBug("writes overtake those in doubt", ForwardingScenarios.LOST_FORWARDS,

@@ -1,10 +1,10 @@
 package org.bellwether.transport;
 
-import java.util.Map;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -61,7 +61,9 @@ public final class PeerFrameTarget implements FuzzTarget {
         var checksum = new TableChecksum(1, 2);
         var status = new PeerMessage.NodeStatus(MEMBER.id(), 6, 10,
                 new CatchUp(0.5, 100, Duration.ofSeconds(1)));
-        return Stream.of(new PeerMessage.Forward(1, 1, 500, Ack.ALL, List.of(PAYLOAD, PAYLOAD)),
+        return Stream.of(
+                new PeerMessage.Forward(1, Addressee.leaderOf(1), 500, Ack.ALL,
+                        List.of(PAYLOAD, PAYLOAD)),
                 new PeerMessage.StatusBroadcast(3, 6, List.of(status),
                         new PeerMessage.MajorityChecksum(AT, checksum), 9),
                 new PeerMessage.Published(PAYLOAD, PAYLOAD),

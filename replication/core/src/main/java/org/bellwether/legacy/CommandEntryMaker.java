@@ -26,21 +26,23 @@ final class CommandEntryMaker implements EntryMaker {
     private final LegacyWrites.LeaderParts parts;
     private final LeaderTerm leading;
     private final NodeContext context;
+    private final Raft raft;
     private final WorkEstimator estimator;
 
     CommandEntryMaker(LegacyWrites.LeaderParts parts, LeaderTerm leading) {
         this.parts = parts;
         this.leading = leading;
         this.context = parts.context();
+        this.raft = parts.raft();
         this.estimator = new WorkEstimator(parts.state(), parts.limits());
     }
 
     @Override
-    public boolean appendWrites(Raft core, boolean onlyForwarded, @Nullable ReservedSpace reserve) {
+    public boolean appendWrites(boolean onlyForwarded, @Nullable ReservedSpace reserve) {
         var inbox = parts.inbox();
         if (inbox.contains(write -> parts.safeguards().awaitsUpgrade(write.id))) return false;
         int waiting = inbox.size();
-        var turn = beginTurn(core.last().index());
+        var turn = beginTurn(raft.last().index());
         var stamp = leading.stamp();
         var programs = new ProgramTurn(parts.state().machine(), context.programRunner(), turn,
                 stamp, reserve);
@@ -55,7 +57,7 @@ final class CommandEntryMaker implements EntryMaker {
             if (inbox.size() != waiting && inbox.size() > 0) context.scheduleTurn();
             return false;
         }
-        append(core, turn, stamp, writes);
+        append(turn, stamp, writes);
         return true;
     }
 
@@ -73,7 +75,7 @@ final class CommandEntryMaker implements EntryMaker {
         return List.of();
     }
 
-    private void append(Raft core, AppendTurn turn, Stamp stamp, List<PendingWrite> writes) {
+    private void append(AppendTurn turn, Stamp stamp, List<PendingWrite> writes) {
         var payloads = new ArrayList<byte[]>();
         for (int start = 0, end; start < writes.size(); start = end) {
             int entry = turn.placementOf(writes.get(start)).entry();
@@ -86,7 +88,7 @@ final class CommandEntryMaker implements EntryMaker {
                 work += placement.work();
             }
             payloads.add(Payload.of(stamp, commands));
-            var at = new Position(core.term(), core.last().index() + payloads.size());
+            var at = new Position(raft.term(), raft.last().index() + payloads.size());
             parts.appended()
                     .add(new AppendedEntry(at, writes.subList(start, end), List.of(), work));
         }
@@ -94,13 +96,13 @@ final class CommandEntryMaker implements EntryMaker {
     }
 
     @Override
-    public boolean appendMarker(Raft core, byte[] marker) {
+    public boolean appendMarker(byte[] marker) {
         context.handle(new Event.Propose(List.of(marker)));
         return true;
     }
 
     @Override
-    public boolean appendRemoval(Raft core, Stamp stamp, List<Bytes> rowKeys) {
+    public boolean appendRemoval(Stamp stamp, List<Bytes> rowKeys) {
         var payload = Payload.expiredKeys(stamp, rowKeys);
         if (!context.logHasRoomFor(LogStore.recordBytes(payload.length))) return false;
         context.handle(new Event.Propose(List.of(payload)));

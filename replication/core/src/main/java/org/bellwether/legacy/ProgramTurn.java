@@ -134,7 +134,7 @@ final class ProgramTurn {
         }
         var replacement = new PendingWrite(write.id, new Write(effects, machine.calls()),
                 write.ack,
-                write.hops, write.deadlineNanos,
+                write.addressee, write.deadlineNanos,
                 applied -> write.answer(withOutput(applied, run.outcome())));
         var noSpace = reserve == null ? null : reserve.admit(replacement);
         if (noSpace != null) {

@@ -39,7 +39,7 @@ final class NodeTicker {
         driver.onTick();
         wiring.terms.onTick(raft);
         wiring.queues.onTick();
-        wiring.writes.onTick(raft, wiring.terms.leading());
+        wiring.writes.onTick(raft);
         wiring.maintenance.eviction().onTick(raft);
         wiring.waits.onTick();
         wiring.redelivery.onTick(raft, wiring.shutdown.isLeaving());

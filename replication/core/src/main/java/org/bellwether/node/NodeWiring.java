@@ -45,6 +45,7 @@ import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LeaderReads;
 import org.bellwether.node.writes.LongValueWrites;
 import org.bellwether.node.writes.ManyPartWrites;
+import org.bellwether.node.writes.WriteParts;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -139,10 +140,10 @@ final class NodeWiring {
                 platform.firstRequestId());
         this.queues = new QueueMonitor(new QueueParts(limits, platform, local, context,
                 cycles::callsWaitingFor, cycles::popExceededLimit));
-        this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
+        this.writes = new Writes(new WriteParts(settings, platform, local, transport, replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), cycles,
                 replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
-                queues);
+                queues));
         this.longValues = new LongValueWrites(limits, loop, platform.random(), local, cycles::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),

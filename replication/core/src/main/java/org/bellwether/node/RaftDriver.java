@@ -102,7 +102,7 @@ final class RaftDriver implements LogWriter.Owner {
 
     void handle(Event event) {
         if (isHalting) return;
-        if (event instanceof Event.Transfer) writes.beforeTransfer(raft);
+        if (event instanceof Event.Transfer) writes.beforeTransfer();
         long began = loop.nanoTime();
         Effects effects;
         try {
@@ -158,7 +158,7 @@ final class RaftDriver implements LogWriter.Owner {
     }
 
     private void endTurn() {
-        if (!raft.leads() || !applier.isBehind()) writes.dispatch(raft, terms.leading());
+        if (!raft.leads() || !applier.isBehind()) writes.dispatch(raft);
         replayEarly();
         reads.requestConfirmation();
         writes.sendReplies();
@@ -167,17 +167,15 @@ final class RaftDriver implements LogWriter.Owner {
 
     /// See [NodeContext#propose].
     boolean propose(byte[] marker) {
-        var leading = terms.leading();
-        return leading != null && acceptsEntries()
+        return terms.leading() != null && acceptsEntries()
                 && logWriter.hasRoomFor(LogStore.recordBytes(marker.length))
-                && writes.entryMaker(raft, leading).appendMarker(raft, marker);
+                && writes.entryMaker().appendMarker(marker);
     }
 
     /// See [NodeContext#proposeRemoval].
     boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
-        var leading = terms.leading();
-        return leading != null && acceptsEntries()
-                && writes.entryMaker(raft, leading).appendRemoval(raft, stamp, rowKeys);
+        return terms.leading() != null && acceptsEntries()
+                && writes.entryMaker().appendRemoval(stamp, rowKeys);
     }
 
     private boolean acceptsEntries() {

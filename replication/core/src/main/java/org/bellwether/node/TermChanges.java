@@ -74,14 +74,13 @@ final class TermChanges {
     }
 
     private void changed(Raft raft) {
-        var ended = leading;
         leading = raft.leads()
                 ? new LeaderTerm(leadership,
                         new MembershipChanges(settings, platform.ids(), state.storage(), context,
                                 events, voterRules, writes::membershipProposed),
                         new MachineUpgrade(settings.self(), state.machine(), time, context), time)
                 : null;
-        writes.leaderChanged(raft, ended);
+        writes.leaderChanged(raft, leading);
         cluster.leaderChanged(raft);
     }
 

@@ -76,6 +76,9 @@ public final class PeerCodec {
     private static final int NODE_HEALTH_BYTES = 16 + 8 + 1;
     private static final int HEAP_BYTES = 16 + 8;
     private static final int LEASE_TIME_BYTES = 8 + 8 + 8;
+    /// Marks the addressee of a forward as a term. The first release reads it as too many hops, so it
+    /// does not forward the writes either.
+    private static final int TERM_FLAG = Addressee.LeaderOfTerm.TERM_MASK + 1;
 
     private static final int ACK_LEADER = 1;
     private static final int ACK_QUORUM = 2;
@@ -194,11 +197,26 @@ public final class PeerCodec {
 
     private static Frame encodeForward(PeerMessage.Forward forward) {
         var out = begin(64 + PAYLOAD_FIELDS_BYTES * forward.commands().size());
-        out.u8(FORWARD).i64(forward.id()).i32(forward.hops()).i32(forward.timeoutMillis())
+        out.u8(FORWARD).i64(forward.id()).i32(code(forward.addressee()))
+                .i32(forward.timeoutMillis())
                 .u8(code(forward.ack()));
         writePayloads(out, forward.commands());
         if (forward.wantsReceipts()) out.i64(forward.oldestUnanswered());
         return finish(out, forward.commands());
+    }
+
+    private static int code(Addressee addressee) {
+        return switch (addressee) {
+            case Addressee.LeaderOfTerm(int termBits) -> TERM_FLAG | termBits;
+            case Addressee.AnyLeader(int hops) -> hops;
+        };
+    }
+
+    private static Addressee readAddressee(FieldReader in) {
+        int code = in.i32();
+        return code >= TERM_FLAG
+                ? Addressee.leaderOf(code - TERM_FLAG)
+                : new Addressee.AnyLeader(code);
     }
 
     private static Frame encodeLeaseTimes(PeerMessage.LeaseTimes leases) {
@@ -302,7 +320,7 @@ public final class PeerCodec {
     private static PeerMessage read(FieldReader in, Payloads payloads) {
         int type = in.u8();
         return switch (type) {
-            case FORWARD -> new PeerMessage.Forward(in.i64(), in.i32(),
+            case FORWARD -> new PeerMessage.Forward(in.i64(), readAddressee(in),
                     in.i32(), readAck(in), readPayloads(in, payloads),
                     in.isAtEnd() ? PeerMessage.Forward.NO_RECEIPTS : in.natural());
             case FENCE_REQUEST -> new PeerMessage.FenceRequest(in.natural(), in.i64(), in.i64());

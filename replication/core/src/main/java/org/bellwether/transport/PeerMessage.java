@@ -22,36 +22,25 @@ public sealed interface PeerMessage {
     /// answered with [Outcome.NotLeader] was not appended, and may be forwarded again.
     ///
     /// @param id            identifies this message in the reply; the sender never uses it again
-    /// @param hops          the result of [#hopsIn] for the leader's term. The receiver appends the writes only if it
-    ///                      leads in this term. The first release sends the number of forwards instead, which is small;
-    ///                      it refuses to forward writes with a large number
+    /// @param addressee     the leader that may append the writes
     /// @param timeoutMillis rest of the shortest timeout of the callers
     /// @param ack           the acknowledgement that all callers requested
     /// @param commands      encoded separately, as in the log
     /// @param oldestUnanswered the sender has all outcomes of the forwards before this ID; or
     ///                      [#NO_RECEIPTS], which it is before version 6 of the rules
-    record Forward(long id, int hops, int timeoutMillis, Ack ack,
+    record Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
             List<byte[]> commands, long oldestUnanswered) implements PeerMessage {
         public static final long NO_RECEIPTS = 0;
-        private static final int NAMES_TERM = 1 << 30;
 
-        public Forward(long id, int hops, int timeoutMillis, Ack ack, List<byte[]> commands) {
-            this(id, hops, timeoutMillis, ack, commands, NO_RECEIPTS);
+        public Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
+                List<byte[]> commands) {
+            this(id, addressee, timeoutMillis, ack, commands, NO_RECEIPTS);
         }
 
         public boolean wantsReceipts() {
             return oldestUnanswered != NO_RECEIPTS;
         }
 
-        /// Encodes the low 30 bits of the term and a flag.
-        public static int hopsIn(long term) {
-            return NAMES_TERM | (int) (term & NAMES_TERM - 1);
-        }
-
-        /// Whether these hops name the term of a leader.
-        public static boolean nameTerm(int hops) {
-            return hops >= NAMES_TERM;
-        }
     }
 
     /// Outcomes of the writes in a [Forward], in any order, each as soon as it is known.

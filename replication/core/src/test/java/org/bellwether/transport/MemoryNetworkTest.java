@@ -146,7 +146,8 @@ class MemoryNetworkTest extends TransportContract {
         var b = connected(2);
         run();
         byte[] big = new byte[60 * 1024];
-        var forward = new PeerMessage.Forward(1, 1, 1000, Ack.QUORUM, List.of(big));
+        var forward = new PeerMessage.Forward(1, Addressee.leaderOf(1), 1000, Ack.QUORUM,
+                List.of(big));
         for (int i = 0; i < 10; i++) {
             a.transport.send(id(2), forward);
             a.transport.flush();
@@ -184,7 +185,7 @@ class MemoryNetworkTest extends TransportContract {
         var a = connected(1);
         var b = connected(2);
         run();
-        a.transport.send(id(2), new PeerMessage.Forward(1, 1, 1000, Ack.QUORUM,
+        a.transport.send(id(2), new PeerMessage.Forward(1, Addressee.leaderOf(1), 1000, Ack.QUORUM,
                 List.of(new byte[LIMITS.frameBytesMax()])));
         a.transport.flush();
         run();

@@ -71,7 +71,8 @@ final class RandomMessages {
         var all = new ArrayList<PeerMessage>();
         for (var message : messages())
             all.add(new PeerMessage.Consensus(message));
-        all.add(new PeerMessage.Forward(random.nextLong(), 1 + random.nextInt(3),
+        all.add(new PeerMessage.Forward(random.nextLong(),
+                new Addressee.AnyLeader(1 + random.nextInt(3)),
                 random.nextInt(60_000), oneOf(List.of(Ack.values())), list(this::payload),
                 random.nextInt(2) * natural()));
         all.add(new PeerMessage.FenceRequest(natural(), natural(), natural()));

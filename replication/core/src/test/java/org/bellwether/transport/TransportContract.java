@@ -94,7 +94,8 @@ public abstract class TransportContract {
         try (var a = start(1); var b = start(2)) {
             link(a, b);
             int bytes = TestPeer.LIMITS.frameBytesMax();
-            a.send(b.id, new PeerMessage.Forward(1, 1, 1000, Ack.QUORUM, List.of(new byte[bytes])));
+            a.send(b.id, new PeerMessage.Forward(1, Addressee.leaderOf(1), 1000, Ack.QUORUM,
+                    List.of(new byte[bytes])));
             a.await("undelivered 2");
             b.await("disconnected 1");
             assertEquals(0, b.count("1 says " + bytes + " bytes"));

@@ -27,6 +27,7 @@ import org.bellwether.node.requests.Receipts;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.transport.Addressee;
 import org.bellwether.transport.BadFrameException;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
@@ -91,8 +92,9 @@ final class Version6Encodings {
 
     private void addFrames() throws BadFrameException {
         int term = 2;
-        add("forward with receipts", new PeerMessage.Forward(9, (1 << 30) + term, 3, Ack.QUORUM,
-                List.of(CommandCodec.encode(new Command.Clear())), 4));
+        add("forward with receipts",
+                new PeerMessage.Forward(9, Addressee.leaderOf(term), 3, Ack.QUORUM,
+                        List.of(CommandCodec.encode(new Command.Clear())), 4));
         add("claim with a receipt",
                 new PeerMessage.WaitRequests(3, 4, true, List.of(new WaitRequest.Claim(5)), term));
         add("fence request", new PeerMessage.FenceRequest(term, 3, 4));

@@ -23,6 +23,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.log.Identity;
+import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.TestPeer;
 import org.bellwether.transport.TransportContract;
@@ -107,7 +108,8 @@ class NettyTransportTest extends TransportContract {
             new Random(1).nextBytes(large);
             for (int length : new int[]{0, 1, 4000, 4096, 70_000, 1_000_000, 7_000_000}) {
                 byte[] part = Arrays.copyOf(large, length);
-                a.send(b.id, new PeerMessage.Forward(1, 1, 1000, Ack.QUORUM, List.of(part)));
+                a.send(b.id, new PeerMessage.Forward(1, Addressee.leaderOf(1), 1000, Ack.QUORUM,
+                        List.of(part)));
                 b.await("1 says " + length + " bytes");
             }
             assertEquals(0, b.count("disconnected 1"));
@@ -299,7 +301,7 @@ class NettyTransportTest extends TransportContract {
             a.connect(a, b);
             b.connect(a, b);
             a.untilLinkedTo(b);
-            a.send(b.id, new PeerMessage.Forward(1, 1, 1000, Ack.QUORUM,
+            a.send(b.id, new PeerMessage.Forward(1, Addressee.leaderOf(1), 1000, Ack.QUORUM,
                     List.of(new byte[TestNode.LIMITS.frameBytesMax()])));
             a.await("undelivered 2");
             a.awaitWarning("is over the limit of " + TestNode.LIMITS.frameBytesMax());

@@ -27,6 +27,7 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.log.Identity;
+import org.bellwether.transport.Addressee;
 import org.bellwether.transport.BadFrameException;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
@@ -285,7 +286,7 @@ class PeerPortTest {
             try (var link = silent.accept()) {
                 link.getInputStream().readNBytes(Hello.bytes(BACK.host().length()));
                 link.getOutputStream().write(HandshakeReply.welcome().encode());
-                var message = new PeerMessage.Forward(1, 1, 1000, Ack.QUORUM,
+                var message = new PeerMessage.Forward(1, Addressee.leaderOf(1), 1000, Ack.QUORUM,
                         List.of(new byte[60_000]));
                 // The buffers of the operating system fill first, whatever their size, then ours.
                 int sent = 0;

@@ -4,10 +4,10 @@ import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.transport.PeerMessage.Forward;
+import org.bellwether.transport.Addressee;
 import org.jspecify.annotations.Nullable;
 
-/// A request to write: its identity, its command, and the caller that waits for the outcome.
+/// One attempt at a write: its identity, its command, and the caller that waits for the outcome.
 public final class PendingWrite extends PendingCall {
     private static final Outcome UNWANTED = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
             "no leader accepted the write in time");
@@ -15,12 +15,11 @@ public final class PendingWrite extends PendingCall {
     public final RequestId id;
     public final Write command;
     public final Ack ack;
-    /// [Forward#hops] of the message with this write; 0 if a client of this node sent it.
-    public final int hops;
+    public final Addressee addressee;
     /// Rises in the order in which writes arrive at this node.
     public long arrival;
-    /// Whether it takes too long for the leader's loop.
-    public boolean isLong;
+    /// Whether it has proved too slow for the leader's loop.
+    public boolean isSlow;
     /// Whether the leader is reading its rows from a slow disk.
     public boolean isLoading;
     /// The outcome from its receipt, if the leader's reply would say more; otherwise null.
@@ -29,13 +28,14 @@ public final class PendingWrite extends PendingCall {
     private final boolean isRepeat;
     private @Nullable Runnable onEnd;
 
-    public PendingWrite(RequestId id, Write command, Ack ack, int hops, long deadlineNanos,
+    public PendingWrite(RequestId id, Write command, Ack ack, Addressee addressee,
+            long deadlineNanos,
             Consumer<? super Outcome> reply) {
         super(deadlineNanos, reply);
         this.id = id;
         this.command = command;
         this.ack = ack;
-        this.hops = hops;
+        this.addressee = addressee;
         this.isRepeat = false;
     }
 
@@ -44,7 +44,7 @@ public final class PendingWrite extends PendingCall {
         this.id = first.id;
         this.command = first.command;
         this.ack = first.ack;
-        this.hops = first.hops;
+        this.addressee = first.addressee;
         this.arrival = first.arrival;
         this.isRepeat = first.isRepeat || wasInDoubt;
     }
@@ -70,7 +70,7 @@ public final class PendingWrite extends PendingCall {
 
     /// Whether the write is for the leader of one term. Only its sender may pass it to another.
     public boolean isBoundToTerm() {
-        return Forward.nameTerm(hops);
+        return addressee instanceof Addressee.LeaderOfTerm;
     }
 
     /// Answers the write if its client has gone, or if it would be repeated after its deadline. It

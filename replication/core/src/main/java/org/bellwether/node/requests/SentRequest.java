@@ -12,7 +12,7 @@ abstract sealed class SentRequest permits SentForward, SentClaim {
     final long id;
     final KnownLeader leader;
     /// Why the log cannot tell whether the request ran; null if it can.
-    UnknownOutcomes.@Nullable Cause blindness;
+    UnknownOutcomes.@Nullable Cause whyNoProof;
     /// When this node learned of a leader of a later term; null while there is none.
     @Nullable
     Long newLeaderNanos;
@@ -20,7 +20,7 @@ abstract sealed class SentRequest permits SentForward, SentClaim {
     SentRequest(long id, KnownLeader leader, boolean hasReceipts) {
         this.id = id;
         this.leader = leader;
-        this.blindness = hasReceipts ? null : UnknownOutcomes.Cause.NO_RECEIPT;
+        this.whyNoProof = hasReceipts ? null : UnknownOutcomes.Cause.NO_RECEIPT;
     }
 
     /// Returns the ID by which a [Fence] covers this request.

@@ -22,13 +22,13 @@ import org.bellwether.raft.Position;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
-/// The forwards and claims that this node has sent to leaders, until their callers have outcomes
-/// (ADR 31). Used on the loop only.
+/// Holds the forwards and the accepted offers that this node has sent to leaders, until their
+/// callers have outcomes (ADR 31). Used on the loop only.
 ///
 /// The leader's reply is the usual answer, and its [Receipts] in the log are the second one. A
-/// request is appended in the term for which it was sent, or never. So once this node has applied an
-/// entry of a later term, or all entries up to a [Fence], a request without a receipt never ran, and
-/// is sent again. That proof needs every entry: after a snapshot, only the reply can tell.
+/// request is appended in the term for which it was sent, or never. So once this node has applied
+/// an entry of a later term, or all entries up to a [Fence], a request without a receipt never ran,
+/// and is sent again. That proof needs every entry: after a snapshot, only the reply can tell.
 ///
 /// A caller may send its next request while it is answered, so all loops run over copies.
 public final class SentRequests {
@@ -47,7 +47,7 @@ public final class SentRequests {
     private long lastRunId;
     private int lastRunIndex;
     private Position applied = new Position(0, 0);
-    /// The newest one. A later term decides the requests to earlier leaders.
+    /// Only the newest fence is kept. A later term decides the requests to earlier leaders.
     private @Nullable Fence fence;
     /// The clock of the claims, on which a pause of this process counts as one tick.
     private long ticks;
@@ -95,7 +95,7 @@ public final class SentRequests {
                 forward.sender.onRefused(write);
             } else if (answer.outcome() instanceof Outcome.Unknown(var why)) {
                 unknown.answer(write,
-                        Objects.requireNonNullElse(forward.blindness, Cause.LARGE_REPLY), why);
+                        Objects.requireNonNullElse(forward.whyNoProof, Cause.LARGE_REPLY), why);
             } else {
                 if (write.command.change == null && write.ack != Ack.LEADER
                         && isResult(answer.outcome()))
@@ -151,7 +151,7 @@ public final class SentRequests {
     /// @param receipts of the entry; null if it has none
     public void applied(Position at, @Nullable FieldReader receipts) {
         boolean endsDoubt = at.term() > applied.term()
-                || fence != null && fence.index() == at.index();
+                || (fence != null && fence.index() == at.index());
         applied = at;
         if (isEmpty()) return;
         if (receipts != null) Receipts.runsOf(self, receipts).forEach(this::onReceipts);
@@ -161,7 +161,7 @@ public final class SentRequests {
     private void onReceipts(Receipts.Run run) {
         // An earlier process of this node has sent that request.
         if (run.request() <= firstId || run.request() > lastId) return;
-        // Also if its caller has stopped waiting.
+        // Earlier writes must not run after this one, even if its caller has stopped waiting.
         if (!run.isOfClaim()) noteRun(run.request(), run.last());
         SentRequest request = (run.isOfClaim() ? claims : forwards).get(run.request());
         if (request == null) return;
@@ -174,9 +174,8 @@ public final class SentRequests {
         forEach(request -> {
             boolean isPastFence = fence != null && isFenced(request)
                     && applied.index() >= fence.index();
-            if (request.blindness != null
-                    || !isPastFence && applied.term() <= request.leader.term())
-                return;
+            boolean isPastTerm = applied.term() > request.leader.term();
+            if (request.whyNoProof != null || !(isPastFence || isPastTerm)) return;
             switch (request) {
                 case SentForward forward -> forward.settle(firstRepeatedOf(forward));
                 case SentClaim claim -> {
@@ -184,10 +183,11 @@ public final class SentRequests {
                 }
             }
             // The other callers need the reply, which a leader that has handed over still sends.
-            goBlind(request, Cause.LARGE_REPLY);
+            relyOnReply(request, Cause.LARGE_REPLY);
         });
     }
 
+    /// Returns the index of the first write in the forward that no later write has overtaken.
     private int firstRepeatedOf(SentForward forward) {
         if (forward.id == lastRunId) return lastRunIndex;
         return forward.id < lastRunId ? forward.callers.size() : 0;
@@ -196,13 +196,14 @@ public final class SentRequests {
     /// A snapshot has replaced entries whose receipts this node has not seen.
     public void missedReceipts() {
         forEach(request -> {
-            if (request.blindness == null) goBlind(request, Cause.SNAPSHOT);
+            if (request.whyNoProof == null) relyOnReply(request, Cause.SNAPSHOT);
         });
     }
 
-    private void goBlind(SentRequest request, Cause cause) {
+    /// From now on, only the leader's reply can answer the request. Behind a fence, none will come.
+    private void relyOnReply(SentRequest request, Cause cause) {
         boolean hasLostReply = isFenced(request);
-        request.blindness = cause;
+        request.whyNoProof = cause;
         removeIfAnswered(request);
         if (hasLostReply && isWaiting(request)) giveUp(request, cause, ENTRIES_SKIPPED);
     }
@@ -221,15 +222,15 @@ public final class SentRequests {
     /// that the log cannot answer keep waiting for theirs.
     public void linkReplaced(NodeId peer) {
         forEach(request -> {
-            if (request.blindness == null && request.leader.node().equals(peer)) fence(request);
+            if (request.whyNoProof == null && request.leader.node().equals(peer)) fence(request);
         });
     }
 
     private void replyIsLost(SentRequest request, String why) {
-        if (request.blindness == null)
+        if (request.whyNoProof == null)
             fence(request);
         else
-            giveUp(request, isRemote(request) ? request.blindness : Cause.SNAPSHOT, why);
+            giveUp(request, isRemote(request) ? request.whyNoProof : Cause.SNAPSHOT, why);
     }
 
     private void fence(SentRequest request) {
@@ -238,7 +239,7 @@ public final class SentRequests {
     }
 
     private boolean isFenced(SentRequest request) {
-        return request.blindness == null && isFenced(request.leader, request.fencedId());
+        return request.whyNoProof == null && isFenced(request.leader, request.fencedId());
     }
 
     /// Whether the leader will refuse a forward or a session with this ID.
@@ -250,12 +251,13 @@ public final class SentRequests {
     public boolean hasFencedForwards() {
         if (fence == null) return false;
         for (var forward : forwards.values()) {
-            if (forward.blindness == null) return isFenced(forward);
+            if (forward.whyNoProof == null) return isFenced(forward);
         }
         return false;
     }
 
-    /// Asks for the fence again and again, until the leader has confirmed it, or its term has ended.
+    /// Asks for the fence again and again, until the leader has confirmed it, or its term has
+    /// ended.
     public void requestFence(long term, BiConsumer<NodeId, PeerMessage> send) {
         if (fence == null || fence.index() != Fence.UNCONFIRMED || fence.leader().term() != term)
             return;
@@ -275,14 +277,16 @@ public final class SentRequests {
 
     /// See [PendingCall#postpone].
     public void postpone(long nanos) {
-        // Further than the leader, whose timeout must come first: it knows that nothing has happened.
+        // The leader's timeout must come first, because it knows that nothing has happened. So
+        // these deadlines move twice as far.
         for (var forward : forwards.values())
             PendingCall.postpone(forward.callers, 2 * nanos);
         for (var claim : claims.values())
             claim.dueTick += Math.ceilDiv(nanos, config.tick().toNanos());
     }
 
-    /// A claim waits for the log as long as any request may, because to give up would lose its element.
+    /// A claim waits for the log as long as any request may, because to give up would lose its
+    /// element.
     public void onTick() {
         ticks++;
         if (claims.isEmpty() || ticks % config.ticks(config.heartbeat()) != 0) return;
@@ -309,15 +313,16 @@ public final class SentRequests {
         }
     }
 
-    /// Stops waiting for former leaders where only their replies can tell, because later writes wait
-    /// too. A former leader that handed over does answer, once it has applied its last entries.
+    /// Stops waiting for former leaders where only their replies can tell, because later writes
+    /// wait too. A former leader that handed over does answer, once it has applied its last
+    /// entries.
     ///
     /// @param term    of the current leader
     /// @param silence time since the last message from a node
     public void giveUpFormerLeaders(long term, Function<NodeId, Duration> silence, long nowNanos) {
         var timeout = config.electionTimeout();
         forEach(request -> {
-            var cause = request.blindness;
+            var cause = request.whyNoProof;
             if (cause == null || request.leader.term() == term || !isRemote(request)) return;
             if (request.newLeaderNanos == null) request.newLeaderNanos = nowNanos;
             if (nowNanos - request.newLeaderNanos > timeout.toNanos()
@@ -326,7 +331,7 @@ public final class SentRequests {
         });
     }
 
-    /// The node stops.
+    /// Answers all callers, because the node stops.
     public void close(String why) {
         forEach(request -> giveUp(request, Cause.SHUTDOWN, why));
     }

@@ -77,6 +77,13 @@ public final class AppendedWrites {
         work += entry.work();
     }
 
+    /// Lets callers wait for the entry that this leader proposes next.
+    void addNext(Raft raft, List<PendingWrite> callers, List<Outcome> outcomes, long work) {
+        if (callers.isEmpty()) return;
+        var next = new Position(raft.term(), raft.last().index() + 1);
+        add(new AppendedEntry(next, callers, outcomes, work));
+    }
+
     private AppendedEntry removeFirst() {
         var entry = entries.removeFirst();
         work -= entry.work();

@@ -9,8 +9,8 @@ import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// The markers and the removals of expired keys that came due during a long write. They go before the
-/// next write. Otherwise a series of long writes would stop checksums and expiry.
+/// The markers and the removals of expired keys that came due during a slow write. They go before the
+/// next write. Otherwise a series of slow writes would stop checksums and expiry.
 final class DeferredEntries {
     /// One removal for each tick of a second.
     private static final int REMOVALS_MAX = 100;

@@ -2,7 +2,6 @@ package org.bellwether.node.writes;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +13,12 @@ public interface EntryMaker {
     /// @param onlyForwarded whether the writes of this node's own clients must wait
     /// @param reserve       has admitted the waiting writes; null if there is space for any write
     /// @return whether it has begun a batch
-    boolean appendWrites(Raft core, boolean onlyForwarded, @Nullable ReservedSpace reserve);
+    boolean appendWrites(boolean onlyForwarded, @Nullable ReservedSpace reserve);
 
     /// Appends a marker, at once or before the next write. Returns false if it cannot.
-    boolean appendMarker(Raft core, byte[] marker);
+    boolean appendMarker(byte[] marker);
 
     /// Appends an entry that sets the clocks, and removes these rows if they have expired. Returns
     /// false if it cannot at this moment.
-    boolean appendRemoval(Raft core, Stamp stamp, List<Bytes> rowKeys);
+    boolean appendRemoval(Stamp stamp, List<Bytes> rowKeys);
 }

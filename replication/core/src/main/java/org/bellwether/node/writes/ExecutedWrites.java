@@ -9,7 +9,7 @@ import org.bellwether.node.requests.PendingWrite;
 /// The writes that the leader has executed for one entry, in order, with the outcomes that their
 /// callers get after the commit. Two lists save an object for each write.
 final class ExecutedWrites {
-    /// For the entries that the leader makes by itself.
+    /// The entries that the leader makes for itself have no writes.
     static final ExecutedWrites NONE = new ExecutedWrites(List.of(), List.of());
 
     private final List<PendingWrite> callers;

@@ -33,7 +33,4 @@ final class FencedRequests {
         return range != null && id <= range.getValue();
     }
 
-    void clear() {
-        lastByFirstId.clear();
-    }
 }

@@ -28,8 +28,8 @@ final class ForwardedWrites {
     private final BiConsumer<NodeId, PeerMessage> send;
     private final SentRequests sent;
     private final Inbox inbox;
-    /// Without changes of the membership, and transfers of leadership: those may end only after
-    /// later writes.
+    /// Changes of the membership and transfers of leadership are not counted, because they may end
+    /// only after later writes.
     private int unansweredWrites;
     private long unansweredBytes;
 
@@ -108,7 +108,8 @@ final class ForwardedWrites {
         if (ack == Ack.ALL) timeoutNanos -= timeoutNanos / 4;
         int millis = Math.clamp(timeoutNanos / 1_000_000, 1, limits.timeoutMillisMax());
         boolean changesTables = writes.getFirst().command.change == null;
-        var message = new Forward(sent.nextId(), order.hops(core.term()), millis, ack, commands,
+        var message = new Forward(sent.nextId(), order.addressee(core.term()), millis, ack,
+                commands,
                 hasReceipts && changesTables ? sent.oldestUnanswered() : Forward.NO_RECEIPTS);
         // Later writes must not wait for a transfer of leadership: its reply comes only after the
         // next leader has served them.

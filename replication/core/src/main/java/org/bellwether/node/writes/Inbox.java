@@ -154,7 +154,7 @@ public final class Inbox {
 
     /// Takes the writes that other nodes forwarded, before the first one that does not fit.
     public List<PendingWrite> takeForwardedWhile(Predicate<PendingWrite> fits) {
-        return take(write -> write.hops > 0 && fits.test(write));
+        return take(write -> write.addressee.isSent() && fits.test(write));
     }
 
     List<PendingWrite> take(Predicate<PendingWrite> which) {
@@ -175,6 +175,10 @@ public final class Inbox {
         first.forEach(this::count);
     }
 
+    void putUnansweredFirst(List<PendingWrite> first) {
+        putFirst(first.stream().filter(write -> !write.isAnswered()).toList());
+    }
+
     /// Takes back a write of which the log has shown that it never ran.
     void repeat(PendingWrite write) {
         putBack(write, true);
@@ -190,8 +194,8 @@ public final class Inbox {
             enqueue(write.nextAttempt(wasInDoubt));
             isSorted = false;
         } else {
-            // Its own node finds that out from the log. One of an earlier release must not send it
-            // again, because it would put it behind later writes that were refused first.
+            // Only the node of its client may repeat it, and learns from the log that it must. After
+            // `NotLeader`, an earlier release would send it again, behind later writes.
             write.answer(LOST_WITH_LEADERSHIP);
         }
     }

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.LeaseRow;
@@ -26,13 +27,15 @@ import org.bellwether.transport.PeerMessage.LeaseTime;
 ///
 /// The time of a lease starts when this leader first sees it in its tables. It stands still from the
 /// arrival of a renewal, and starts again with the answer. So no lease ends within its time to live
-/// after an acknowledgement. A [LeaseHandover] shortens only the timers that were not renewed here.
+/// after an acknowledgement. A handover shortens only the timers that were not renewed here.
 ///
 /// A lease whose time is over waits for the end of the [LeaseClock]'s current grace period. Later
 /// stalls give it no further one.
 final class LeaseTimers {
     private static final int LOADED_PER_TICK = 256;
     private static final int ENDING_MAX = 1_024;
+    private static final Outcome LEASE_LASTS = new Outcome.Refused(
+            new Refusal.Conflict("the time of the lease is not over"));
 
     private final Machine machine;
     private final LeaseClock clock;
@@ -134,15 +137,27 @@ final class LeaseTimers {
         });
     }
 
-    /// The renewal may have arrived before this term, or before its lease had a timer.
-    void executed(PendingWrite write, LeaseEdit.Renew renewal) {
-        if (!timers.containsKey(renewal.id())) track(renewal.id(), false);
-        arrived(write, renewal);
+    /// Called for each executed write. Returns the outcome that its caller gets.
+    Outcome executed(PendingWrite write, Outcome outcome) {
+        var command = write.command.ifSmall();
+        if (command instanceof LeaseEdit.Renew renewal) {
+            // The renewal may have arrived before this term, or before its lease had a timer.
+            if (!timers.containsKey(renewal.id())) track(renewal.id(), false);
+            arrived(write, renewal);
+        }
+        return command instanceof LeaseEdit.Describe ? withTimeLeft(outcome) : outcome;
+    }
+
+    /// Refuses a write that would end a lease early, and returns whether it has done so.
+    boolean refuseIfEarly(PendingWrite write) {
+        if (!(write.command.ifSmall() instanceof LeaseEdit.End end) || allows(end)) return false;
+        write.answer(LEASE_LASTS);
+        return true;
     }
 
     /// Whether the time of a lease is over. A renewal may have overtaken its end, or another leader
     /// may have sent it.
-    boolean allows(LeaseEdit.End end) {
+    private boolean allows(LeaseEdit.End end) {
         var timer = timers.get(end.id());
         return timer != null && timer.serial == end.serial()
                 && leftMicros(timer, clock.nowMicros()) == 0;
@@ -155,7 +170,7 @@ final class LeaseTimers {
     }
 
     /// Adds the time that is left to the outcome of a [LeaseEdit.Describe].
-    Outcome withTimeLeft(Outcome outcome) {
+    private Outcome withTimeLeft(Outcome outcome) {
         if (!(outcome instanceof Outcome.Applied(Result.Leased lease, var at))) return outcome;
         var timer = timers.get(lease.id());
         if (timer == null) return outcome;

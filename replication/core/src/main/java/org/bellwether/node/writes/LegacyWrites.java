@@ -9,13 +9,14 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.Write;
+import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;
 
 /// What a node needs to take writes while its cluster has rules up to version 4: during a rolling
 /// upgrade, and until a new cluster has applied its first marker. Used on the loop only.
 public interface LegacyWrites {
     /// The parts of the node with which an [EntryMaker] works.
-    record LeaderParts(LocalState state, Limits limits, NodeContext context, Inbox inbox,
+    record LeaderParts(LocalState state, Limits limits, NodeContext context, Raft raft, Inbox inbox,
             AppendedWrites appended, WriteSafeguards safeguards) {}
 
     EntryMaker entryMaker(LeaderParts parts, LeaderTerm leading);

@@ -44,7 +44,7 @@ public final class LongValueWrites {
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
             "the pieces of the value were not replicated in time");
-    /// For checks alone.
+    /// Stands in for the ID of an upload while its last command is checked against the limits.
     private static final UUID NO_ID = new UUID(0, 0);
 
     private final Loop loop;

@@ -15,6 +15,7 @@ import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.Write;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.Addressee;
 
 /// Checks and encodes a write with very many keys or commands in the background. For a million keys,
 /// that would hold the loop for longer than an election timeout.
@@ -55,8 +56,10 @@ public final class ManyPartWrites {
                 var write = isForwarded
                         ? Write.undecoded(CommandCodec.encode(command))
                         : new Write(command, machine.calls());
-                end(reply, () -> writes.add(new PendingWrite(RequestId.Local.WRITE, write, ack, 0,
-                        deadlineNanos, reply)));
+                end(reply,
+                        () -> writes.add(new PendingWrite(RequestId.Local.WRITE, write, ack,
+                                Addressee.AnyLeader.UNSENT,
+                                deadlineNanos, reply)));
             } catch (RuntimeException failed) {
                 end(reply, () -> reply.accept(new Outcome.Refused(Write.notACommand(failed))));
             }

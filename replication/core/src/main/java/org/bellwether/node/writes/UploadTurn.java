@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.function.Predicate;
 import org.bellwether.node.requests.PendingWrite;
 
-/// Gives the pieces of long values some time before each long write. A value takes dozens of round
-/// trips, and would time out if each waited behind all long writes. Pieces change no key, so they may
+/// Gives the pieces of large values some time before each slow write. A value takes dozens of round
+/// trips, and would time out if each waited behind all slow writes. Pieces change no key, so they may
 /// overtake.
 final class UploadTurn {
     private static final long TURN_NANOS = Duration.ofSeconds(1).toNanos();
@@ -24,12 +24,12 @@ final class UploadTurn {
         this.onReordered = onReordered;
     }
 
-    /// Called before a long write starts.
+    /// Called before a slow write starts.
     ///
     /// @param taken that write, and some behind it
     /// @return true if they have returned to the inbox
     boolean delays(Collection<PendingWrite> taken, long nowNanos) {
-        Predicate<PendingWrite> overtakes = write -> write.command.isPiece && !write.isLong;
+        Predicate<PendingWrite> overtakes = write -> write.command.isPiece && !write.isSlow;
         boolean hasPieces = taken.stream().anyMatch(overtakes) || inbox.contains(overtakes);
         if (hasPieces) pieceNanos = nowNanos;
         if (!isRunning) beganNanos = nowNanos;

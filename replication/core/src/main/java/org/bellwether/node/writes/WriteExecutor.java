@@ -1,163 +1,150 @@
 package org.bellwether.node.writes;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteLimits;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
-import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.memory.MemoryClaim;
-import org.bellwether.node.config.NodeSettings;
-import org.bellwether.node.config.Slicing;
-import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.LeaderTerm;
-import org.bellwether.node.queues.QueueMonitor;
-import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.state.Eviction;
-import org.bellwether.raft.Position;
+import org.bellwether.node.writes.ExecutorState.AppendingPieces;
+import org.bellwether.node.writes.ExecutorState.AwaitingMemory;
+import org.bellwether.node.writes.ExecutorState.Idle;
+import org.bellwether.node.writes.ExecutorState.OffLoop;
+import org.bellwether.node.writes.ExecutorState.Running;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
+import org.bellwether.transport.PeerMessage.Forward;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the waiting writes on the leader, each once and in their order, and appends their
 /// mutations (ADR 21). It lives for one term.
 ///
-/// A write runs on the loop. If that takes too long, it starts again as an [OffLoopWrite]. If its
-/// mutations are too large for an entry, they become a [PiecedEntry]. Later writes wait meanwhile;
-/// heartbeats and reads go on.
-final class WriteExecutor implements EntryMaker {
+/// A write runs on the loop. If it is too *slow* for that, it starts again as an [OffLoopWrite]. If
+/// its mutations are too *large* for an entry, they become a [PiecedEntry]. Later writes wait
+/// meanwhile, but heartbeats and reads go on. [ExecutorState] has the transitions.
+final class WriteExecutor implements EntryMaker, Execution {
     private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
     /// Decoding a larger command takes too long for the loop.
     static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
     private static final int TURN_PIECES_MAX = 4;
-    /// For so long after a large write, congested storage counts as a part of that write.
-    private static final long STORING_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Outcome KILLED = new Outcome.Refused(
             new Refusal.Rejected("ERR Script killed by user with SCRIPT KILL..."));
-    private static final Outcome LEASE_LASTS = new Outcome.Refused(
-            new Refusal.Conflict("the time of the lease is not over"));
     private static final Outcome LATE = new Outcome.Overloaded(Busy.FULL,
             "the leader did not finish the write in time");
 
-    private final Parts parts;
+    final LayeredLog log;
+    final SpaceCheck space;
+    private final WriteParts parts;
+    private final WriteStages stages;
+    private final LeaseTimers leases;
+    private final Raft raft;
+    private final LeaderTerm term;
     private final Machine machine;
     private final Storage storage;
     private final NodeContext context;
     private final Loop loop;
-    private final LeaderTerm leading;
-    private final LayeredLog log;
-    private final SpaceCheck space;
-    private final LeaseTimers leases;
     private final ReceiptWriter receipts;
     private final UploadTurn uploads;
-    private final DeferredEntries deferred = new DeferredEntries();
-    private @Nullable OffLoopWrite running;
-    private @Nullable PiecedEntry pieces;
-    /// Long programs come in series, as in a batch job. A try on the loop would be wasted for each.
-    private boolean expectsLong;
-    /// Whether the loop must serve its connections before this goes on.
-    private boolean isResting;
-    private boolean waitsForEviction;
-    private long busyNanos;
-    private long busySinceNanos;
-    private long storingUntilNanos;
+    private final DelayedTurn nextTurn;
+    private final BusyTime busyTime;
+    private final Housekeeping housekeeping;
+    private ExecutorState state = Idle.IDLE;
+    /// Slow scripts come in series, as in a batch job. A try on the loop would be wasted for each.
+    private boolean expectsSlowScript;
 
-    /// What outlives a term.
-    record Parts(NodeSettings settings, Slicing slicing, Loop loop, LocalState state,
-            NodeContext context, Inbox inbox, AppendedWrites appended, UnchangedWrites unchanged,
-            ForwardReplies replies, WriteSafeguards safeguards, Eviction eviction,
-            QueueMonitor queues, LongSupplier wallMillis) {}
-
-    WriteExecutor(Parts parts, Raft core, LeaderTerm leading) {
+    WriteExecutor(WriteParts parts, WriteStages stages, LeaseTimers leases, Raft raft,
+            LeaderTerm term) {
         this.parts = parts;
-        this.machine = parts.state.machine();
-        this.storage = parts.state.storage();
-        this.context = parts.context;
-        this.loop = parts.loop;
-        this.leading = leading;
-        this.log = new LayeredLog(parts.state, context, core, parts.safeguards, parts.eviction);
+        this.stages = stages;
+        this.leases = leases;
+        this.raft = raft;
+        this.term = term;
+        this.machine = parts.machine();
+        this.storage = parts.storage();
+        this.context = parts.context();
+        this.loop = parts.loop();
+        this.log = new LayeredLog(parts.state(), context, raft, parts.safeguards(),
+                parts.eviction());
         this.space = new SpaceCheck(context, storage);
-        var confirmingMillis = parts.safeguards.confirmingMillis(loop::nanoTime, parts.wallMillis);
-        this.leases = new LeaseTimers(machine, new LeaseClock(loop::nanoTime, confirmingMillis),
-                parts.safeguards);
-        this.uploads = new UploadTurn(parts.inbox, this::rest);
-        this.receipts = new ReceiptWriter(parts.settings.limits());
-        this.busySinceNanos = loop.nanoTime();
-        this.storingUntilNanos = busySinceNanos;
+        this.receipts = new ReceiptWriter(parts.limits());
+        this.uploads = new UploadTurn(stages.inbox, this::yieldLoop);
+        this.nextTurn = new DelayedTurn(parts);
+        this.busyTime = new BusyTime(storage, loop.nanoTime());
+        this.housekeeping = new Housekeeping(parts, this, raft, term);
     }
 
-    LeaseTimers leases() {
-        return leases;
+    @Override
+    public boolean isActive() {
+        return true;
     }
 
-    ReceiptWriter receipts() {
-        return receipts;
+    @Override
+    public ExecutorState state() {
+        return state;
     }
 
-    /// Whether a long or a large write is under way.
-    boolean isBusy() {
-        return running != null || pieces != null;
+    Housekeeping housekeeping() {
+        return housekeeping;
     }
 
-    long pieceBytes() {
-        return pieces == null ? 0 : pieces.leftBytes();
-    }
-
+    /// Whether a new entry can be opened.
     boolean isReady() {
-        return !isBusy() && log.isComplete();
+        return !state.isBusy() && log.isComplete();
     }
 
-    /// Returns the memory of the writes that are executed and not answered.
-    private long pendingBytes() {
-        return parts.appended.work() + parts.unchanged.bytes();
+    /// Whether earlier writes must be finished or applied before the next one runs.
+    private boolean awaitsEarlierWrites() {
+        return !isReady() || stages.executedBytes() >= parts.limits().uncommittedBytesMax();
     }
+
+    // Writes on the loop.
 
     /// Executes waiting writes for one entry. [SpaceCheck] measures each, so the reserve is unused.
     @Override
-    public boolean appendWrites(Raft core, boolean onlyForwarded, @Nullable ReservedSpace reserve) {
+    public boolean appendWrites(boolean onlyForwarded, @Nullable ReservedSpace reserve) {
         // The replies of this turn count for the back-pressure too.
-        parts.replies.send();
-        if (context.awaitsReplies() || !isReady() || isResting
-                || pendingBytes() >= parts.settings.limits().uncommittedBytesMax())
-            return false;
-        if (appendDeferred(core) || !makeRoom(core, false)) return false;
+        stages.replies.send();
+        if (context.awaitsReplies() || awaitsEarlierWrites() || nextTurn.isPending()) return false;
+        if (!housekeeping.prepareForWrites()) return false;
         var taken = take(onlyForwarded);
         if (taken.isEmpty()) return false;
         long began = loop.nanoTime();
-        var executed = new ExecutedWrites();
-        if (answerUnrun(taken.getFirst())) {
+        if (dropIfUnwanted(taken.getFirst())) {
             taken.removeFirst();
-        } else if (isLong(taken.getFirst())) {
+        } else if (isSlow(taken.getFirst())) {
             if (!onlyForwarded && !taken.getFirst().command.isPiece && uploads.delays(taken, began))
                 return false;
             start(taken.removeFirst(), new MemoryClaim(context.memory()));
-            parts.inbox.putFirst(taken);
+            stages.inbox.putFirst(taken);
             return true;
         }
-        var entry = openOnLoop(leading.stamp(), parts.slicing.budget(loop));
+        return executeOnLoop(taken, onlyForwarded, began);
+    }
+
+    /// Fills one entry with these writes and further ones, and returns whether any has joined it.
+    private boolean executeOnLoop(Deque<PendingWrite> taken, boolean onlyForwarded, long began) {
+        var executed = new ExecutedWrites();
+        var entry = openOnLoop(term.stamp(), parts.slicing().budget(loop));
         entry.noteKeysIn(machine.usedKeys());
         boolean hasRoom = space.hasRoom();
         boolean isOver = false;
@@ -167,15 +154,15 @@ final class WriteExecutor implements EntryMaker {
             if (isOver || entry.isFull() || receipts.isFull(executed)) break;
             if (taken.isEmpty()) taken = take(onlyForwarded);
         }
-        parts.inbox.putFirst(taken);
-        busyNanos += loop.nanoTime() - began;
+        stages.inbox.putFirst(taken);
+        busyTime.add(loop.nanoTime() - began);
         // A write that waits for memory gets its next turn when an entry is applied.
         boolean waitsForMemory = executed.isEmpty() && !taken.isEmpty()
-                && !isLong(taken.getFirst()) && pendingBytes() > 0;
-        if (!waitsForMemory && (isOver || !taken.isEmpty() || !parts.inbox.isEmpty())) rest();
+                && !isSlow(taken.getFirst()) && stages.executedBytes() > 0;
+        if (!waitsForMemory && (isOver || !taken.isEmpty() || !stages.inbox.isEmpty())) yieldLoop();
         // A new queue is stored with its first pop, so that no failover comes between the two.
-        if (hasRoom && entry.isNeeded()) parts.queues.saveIn(entry);
-        append(core, entry, executed);
+        if (hasRoom && entry.isNeeded()) parts.queues().saveIn(entry);
+        append(entry, executed);
         return !executed.isEmpty();
     }
 
@@ -187,8 +174,8 @@ final class WriteExecutor implements EntryMaker {
             return left[0]-- > 0;
         };
         var taken = onlyForwarded
-                ? parts.inbox.takeForwardedWhile(fits)
-                : parts.inbox.takeWhile(fits);
+                ? stages.inbox.takeForwardedWhile(fits)
+                : stages.inbox.takeWhile(fits);
         if (taken.size() > 1) {
             var keys = new ArrayList<Bytes>(taken.size());
             for (var write : taken) {
@@ -200,40 +187,39 @@ final class WriteExecutor implements EntryMaker {
         return new ArrayDeque<>(taken);
     }
 
-    private boolean isLong(PendingWrite write) {
-        return write.isLong || write.command.isUndecoded
+    private boolean isSlow(PendingWrite write) {
+        return write.isSlow || write.command.isUndecoded
                 || write.command.bytes > LOOP_COMMAND_BYTES_MAX
-                || expectsLong && write.command.isProgram;
+                || (expectsSlowScript && write.command.isProgram);
     }
 
     /// Answers a write that must not run, and returns whether it is one.
-    private boolean answerUnrun(PendingWrite write) {
-        if (!(write.command.ifSmall() instanceof LeaseEdit.End end) || leases.allows(end))
-            return write.dropIfUnwanted(loop);
-        write.answer(LEASE_LASTS);
-        return true;
+    private boolean dropIfUnwanted(PendingWrite write) {
+        return leases.refuseIfEarly(write) || write.dropIfUnwanted(loop);
     }
 
-    private OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
+    OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
         return machine.open(log.layers(), stamp, limits(), new LoopHost(log.layers(), budget))
                 .get();
     }
 
     private WriteLimits limits() {
         return new WriteLimits(context.writeLimits(),
-                Math.min(parts.slicing.pieceBytes(), parts.settings.limits().valueBytesMax()));
+                Math.min(parts.slicing().pieceBytes(), parts.limits().valueBytesMax()));
     }
 
+    /// Runs a write in the entry.
+    ///
     /// @return false if the write must wait for the next entry
     private boolean perform(OpenEntry entry, PendingWrite write, ExecutedWrites executed,
             boolean hasRoom) {
-        if (answerUnrun(write)) return true;
-        if (isLong(write)) return false;
+        if (dropIfUnwanted(write)) return true;
+        if (isSlow(write)) return false;
         Outcome outcome;
         try {
             outcome = entry.perform(write.command.decode(machine.calls()), context.programRunner());
-        } catch (TurnOverException tooLong) {
-            write.isLong = true;
+        } catch (TurnOverException tooSlow) {
+            write.isSlow = true;
             return false;
         }
         // The earlier writes of the entry may have freed space, or raised the limit.
@@ -248,18 +234,17 @@ final class WriteExecutor implements EntryMaker {
 
     /// Whether the entry's last write may fit only once the writes before it are applied.
     private boolean mustWaitForMemory(OpenEntry entry, ExecutedWrites before) {
-        return (pendingBytes() > 0 || !before.isEmpty())
-                && space.isTight(entry, parts.appended.work());
+        return (stages.executedBytes() > 0 || !before.isEmpty())
+                && space.isTight(entry, stages.appended.work());
     }
 
-    /// Ends the execution of the entry's last write, whether it ran on the loop or off it. The write
-    /// is answered at once, or joins those that wait for the commit.
+    /// Ends the execution of the entry's last write, whether it ran on the loop or off it. The
+    /// write is answered at once, or joins those that wait for the commit.
     ///
     /// @return false if there is no space for its changes, which must be dropped
-    private boolean endExecution(OpenEntry entry, PendingWrite write, Outcome outcome,
+    private boolean endExecution(OpenEntry entry, PendingWrite write, Outcome result,
             ExecutedWrites executed, boolean hasRoom) {
-        if (write.command.ifSmall() instanceof LeaseEdit.Renew renewal)
-            leases.executed(write, renewal);
+        var outcome = leases.executed(write, result);
         long receiptBytes = receipts.bytesOf(write, outcome, hasRoom);
         var noSpace = space.refusal(entry, write, hasRoom,
                 executed.receiptBytes() + receiptBytes);
@@ -267,296 +252,190 @@ final class WriteExecutor implements EntryMaker {
             write.answer(noSpace);
             return false;
         }
-        if (outcome instanceof Outcome.Applied) parts.queues.onWrite(entry);
+        if (outcome instanceof Outcome.Applied) parts.queues().onWrite(entry);
         // Such a refusal would count as accepted if it waited for its entry.
         boolean isNotAccepted = outcome instanceof Outcome.Overloaded
                 || write.ack == Ack.LEADER && outcome instanceof Outcome.Refused;
-        if (isNotAccepted || !parts.safeguards.awaitsCommit(outcome)) {
+        if (isNotAccepted || !parts.safeguards().awaitsCommit(outcome)) {
             write.answer(outcome);
         } else {
-            boolean describesLease = write.command.ifSmall() instanceof LeaseEdit.Describe;
-            executed.add(write, describesLease ? leases.withTimeLeft(outcome) : outcome,
-                    receiptBytes);
+            executed.add(write, outcome, receiptBytes);
         }
         return true;
     }
 
-    private void rest() {
-        if (isResting) return;
-        isResting = true;
-        loop.schedule(Duration.ZERO, () -> {
-            isResting = false;
-            context.scheduleTurn();
-        });
+    /// Lets the loop serve its connections before this executor goes on.
+    void yieldLoop() {
+        nextTurn.schedule(0);
     }
 
     // The way into the log.
 
-    private void append(Raft core, OpenEntry entry, ExecutedWrites executed) {
+    private void append(OpenEntry entry, ExecutedWrites executed) {
         if (entry.isNeeded() || executed.needEntry()) {
-            appendNeeded(core, entry, executed);
+            appendEntry(entry, executed);
         } else if (!executed.isEmpty()) {
-            if (parts.safeguards.logsUnchangedOutcomes()) receipts.keep(executed);
-            parts.unchanged.add(core, executed, entry.heldBytes());
+            if (parts.safeguards().logsUnchangedOutcomes()) receipts.keep(executed);
+            stages.unchanged.add(raft, executed, entry.heldBytes());
         }
     }
 
-    private void appendNeeded(Raft core, OpenEntry entry, ExecutedWrites executed) {
+    /// Appends the entry, or begins to append it in pieces.
+    void appendEntry(OpenEntry entry, ExecutedWrites executed) {
         var finished = entry.finish();
         if (entry.needsPieces() || !receipts.fitBeside(finished.bytes(), executed)) {
-            pieces = new PiecedEntry(finished, executed, entry.hasOnlyRemoved());
-            busySinceNanos = loop.nanoTime();
-            rest();
+            state = new AppendingPieces(
+                    new PiecedEntry(finished, executed, entry.hasOnlyRemoved()));
+            busyTime.skipTo(loop.nanoTime());
+            yieldLoop();
             return;
         }
-        expect(core, executed, entry.heldBytes());
-        log.append(core, MutationPayload.whole(finished.stamp(), finished.mutations(),
+        stages.appended.addNext(raft, executed.callers(), executed.outcomes(), entry.heldBytes());
+        log.append(raft, MutationPayload.whole(finished.stamp(), finished.mutations(),
                 receipts.encode(executed, finished.bytes(), space.hasRoom())),
                 finished.layer());
     }
 
-    /// Lets callers wait for the next entry.
-    private void expect(Raft core, ExecutedWrites executed, long heldBytes) {
-        if (executed.isEmpty()) return;
-        parts.appended.add(new AppendedEntry(new Position(core.term(), core.last().index() + 1),
-                executed.callers(), executed.outcomes(), heldBytes));
+    @Override
+    public boolean appendRemoval(Stamp stamp, List<Bytes> rowKeys) {
+        return housekeeping.appendRemoval(stamp, rowKeys);
     }
 
     @Override
-    public boolean appendRemoval(Raft core, Stamp stamp, List<Bytes> rowKeys) {
-        if (!isReady()) {
-            deferred.addRemoval(rowKeys);
-            return false;
-        }
-        var entry = openOnLoop(stamp, TurnBudget.unlimited());
-        entry.removeDue(rowKeys);
-        // Full tables may have no space for pieces.
-        if (entry.needsPieces() && rowKeys.size() > 1)
-            return appendRemoval(core, stamp, rowKeys.subList(0, rowKeys.size() / 2));
-        if (!space.fitsIntoLog(entry.bytes())) return false;
-        appendNeeded(core, entry, ExecutedWrites.NONE);
-        return true;
+    public boolean appendMarker(byte[] marker) {
+        return housekeeping.appendMarker(marker);
     }
 
     @Override
-    public boolean appendMarker(Raft core, byte[] marker) {
-        if (isBusy()) return deferred.addMarker(marker);
-        log.appendMarker(core, marker);
-        return true;
-    }
-
-    private void appendQueueNotes(Raft core) {
-        if (!parts.queues.hasUnsaved() || !new EndOfLog(core).isOpen() || !space.hasRoom()) return;
-        var entry = openOnLoop(leading.stamp(), TurnBudget.unlimited());
-        parts.queues.saveIn(entry);
-        if (space.fitsIntoLog(entry.bytes())) appendNeeded(core, entry, ExecutedWrites.NONE);
-    }
-
-    /// @return whether this turn is used up
-    private boolean appendDeferred(Raft core) {
-        var marker = deferred.takeMarker();
-        var rowKeys = marker == null ? deferred.takeRemoval(log.layers(), leading::stamp) : null;
-        if (marker == null && rowKeys == null) return false;
-        rest();
-        if (rowKeys != null) appendRemoval(core, leading.stamp(), rowKeys);
-        if (marker != null && space.hasRoom()) log.appendMarker(core, marker);
-        return true;
+    public void onForward(NodeId from, Forward forward) {
+        if (forward.wantsReceipts()) receipts.dropAnswered(from, forward);
     }
 
     /// Appends an entry without mutations, whose commit confirms the [UnchangedWrites] also under
     /// the next leader.
-    void beforeTransfer(Raft core) {
-        if (!parts.unchanged.areLast(core) || !core.acceptsProposals() || !space.hasRoom()) return;
+    @Override
+    public void beforeTransfer() {
+        if (!stages.unchanged.areLast(raft) || !raft.acceptsProposals() || !space.hasRoom()) return;
         putBack();
         if (isReady())
-            appendNeeded(core, openOnLoop(leading.stamp(), TurnBudget.unlimited()),
+            appendEntry(openOnLoop(term.stamp(), TurnBudget.unlimited()),
                     ExecutedWrites.NONE);
     }
 
-    // The setting `maxmemory`.
-
-    void onTick(Raft core) {
-        if (waitsForEviction) context.scheduleTurn();
-        makeRoom(core, true);
-        appendQueueNotes(core);
-    }
-
-    /// @return whether writes may follow
-    private boolean makeRoom(Raft core, boolean isTick) {
-        var end = new EndOfLog(core);
-        if (!end.isOpen()) return false;
-        var admission = parts.eviction.makeRoom(end, isTick);
-        space.setRefusesGrowth(admission == Eviction.Admission.NO_GROWTH);
-        boolean waits = admission == Eviction.Admission.NONE_YET;
-        if (waits != waitsForEviction) countBusyTime();
-        waitsForEviction = waits;
-        return !waits;
-    }
-
-    private final class EndOfLog implements Eviction.LogEnd {
-        private final Raft core;
-
-        EndOfLog(Raft core) {
-            this.core = core;
-        }
-
-        @Override
-        public boolean isOpen() {
-            return context.core() != null && isReady() && core.acceptsProposals()
-                    && leading.acceptsWrites(core) && !storage.isCongested();
-        }
-
-        @Override
-        public Layers layers() {
-            return log.layers();
-        }
-
-        @Override
-        public @Nullable Predicate<Location> knownQueues() {
-            return parts.queues.knownQueues();
-        }
-
-        @Override
-        public long index() {
-            return core.last().index();
-        }
-
-        @Override
-        public Stamp stamp() {
-            return leading.stamp();
-        }
-
-        @Override
-        public long rowBytes(long appliedBytes) {
-            return log.rowBytes(appliedBytes);
-        }
-
-        @Override
-        public void remove(Stamp stamp, List<Bytes> rowKeys) {
-            appendRemoval(core, stamp, rowKeys);
-        }
-
-        @Override
-        public void evict(Deque<StoredKey> chosen, long bytes) {
-            var entry = openOnLoop(stamp(), TurnBudget.unlimited());
-            entry.evict(chosen, layers().catalog().settings(), bytes);
-            if (entry.hasChanged() && space.fitsIntoLog(entry.bytes()))
-                appendNeeded(core, entry, ExecutedWrites.NONE);
-        }
-    }
-
-    // Long and large writes.
+    // Slow and large writes.
 
     private void start(PendingWrite write, MemoryClaim memory) {
-        busySinceNanos = loop.nanoTime();
-        write.renewPatience(parts.settings.limits().timeoutMillisMax());
-        running = new OffLoopWrite(write, log.layers(), parts.slicing, memory);
-        startThread(running);
+        busyTime.skipTo(loop.nanoTime());
+        write.renewPatience(parts.limits().timeoutMillisMax());
+        var slow = new OffLoopWrite(write, log.layers(), parts.slicing(), memory);
+        state = new AwaitingMemory(slow);
+        startThread(slow);
     }
 
     /// Each heartbeat and each applied entry tries again if the write must wait for memory.
-    private void startThread(OffLoopWrite execution) {
-        if (!execution.memory.mayStart(loop.nanoTime())) return;
-        execution.start(machine.open(log.layers(), leading.stamp(), limits(), execution),
+    private void startThread(OffLoopWrite slow) {
+        if (!slow.memory.mayStart(loop.nanoTime())) return;
+        state = new Running(slow);
+        slow.start(machine.open(log.layers(), term.stamp(), limits(), slow),
                 machine.calls(), context, loop.nanoTime());
-        rest();
+        yieldLoop();
     }
 
-    private void repeatOrReject(OffLoopWrite execution) {
-        var command = execution.write.command;
-        var rejection = execution.memory.rejection(command.isProgram ? "script" : "write",
+    private void repeatOrReject(OffLoopWrite slow) {
+        var command = slow.write.command;
+        var rejection = slow.memory.rejection(command.isProgram ? "script" : "write",
                 command.bytes);
         if (rejection == null) {
-            start(execution.write, execution.memory);
+            start(slow.write, slow.memory);
         } else {
-            stop(execution, rejection);
+            stop(slow, rejection);
         }
     }
 
-    /// Appends what came due during a long write, if no write follows that one.
-    void onHeartbeat(Raft core) {
-        if (isReady() && core.acceptsProposals() && !storage.isCongested()) appendDeferred(core);
+    /// Appends what came due during a slow write, if no write follows that one.
+    @Override
+    public void onHeartbeat() {
+        if (context.tablesAreTrusted() && isReady() && raft.acceptsProposals()
+                && !storage.isCongested())
+            housekeeping.appendDeferred();
     }
 
-    /// Continues a long or a large write, for one turn of the loop.
-    void proceed(Raft core) {
-        if (isResting) return;
+    /// Continues a slow or a large write, for one turn of the loop.
+    void proceed() {
+        if (nextTurn.isPending()) return;
         countBusyTime();
-        if (running != null)
-            proceed(core, running);
-        else if (pieces != null) proceed(core, pieces);
+        switch (state) {
+            case Idle _ -> {
+            }
+            case AwaitingMemory(var slow) -> startThread(slow);
+            case Running(var slow) -> runSlice(slow);
+            case AppendingPieces pieces -> appendPieces(pieces);
+        }
     }
 
-    private void proceed(Raft core, OffLoopWrite execution) {
-        if (!execution.hasStarted()) {
-            startThread(execution);
-            return;
-        }
+    private void runSlice(OffLoopWrite slow) {
         OffLoopWrite.Done done;
         try {
-            done = execution.runSlice();
+            done = slow.runSlice();
         } catch (TurnOverException dropped) {
-            if (execution.memory.hasFailed()) {
-                repeatOrReject(execution);
+            if (slow.memory.hasFailed()) {
+                repeatOrReject(slow);
             } else {
                 putBack();
             }
-            rest();
+            yieldLoop();
             return;
         }
         if (done == null) {
-            checkTime(execution);
-            rest();
-        } else if (core.acceptsProposals() && !storage.isCongested()) {
-            finish(core, execution, done);
-            rest();
+            checkTime(slow);
+            yieldLoop();
+        } else if (raft.acceptsProposals() && !storage.isCongested()) {
+            finish(slow, done);
+            yieldLoop();
         }
     }
 
-    private void checkTime(OffLoopWrite execution) {
-        boolean isProgram = execution.write.command.isProgram;
-        long millisMax = isProgram
-                ? parts.settings.maintenance().programTime().toMillis()
-                : parts.settings.limits().timeoutMillisMax();
-        long millis = execution.elapsed(loop.nanoTime()).toMillis();
+    private void checkTime(OffLoopWrite slow) {
+        boolean isScript = slow.write.command.isProgram;
+        long millisMax = isScript
+                ? parts.settings().maintenance().programTime().toMillis()
+                : parts.limits().timeoutMillisMax();
+        long millis = slow.elapsed(loop.nanoTime()).toMillis();
         if (millis <= millisMax) return;
-        stop(execution, new Outcome.Refused(
-                new Refusal.OverLimit(isProgram ? "script" : "write", millis, millisMax, "ms")));
+        stop(slow, new Outcome.Refused(
+                new Refusal.OverLimit(isScript ? "script" : "write", millis, millisMax, "ms")));
     }
 
-    private void stop(OffLoopWrite execution, Outcome outcome) {
-        execution.cancel();
-        running = null;
-        // The outcome shows nothing of the layers.
-        execution.write.answer(outcome);
+    private void stop(OffLoopWrite slow, Outcome outcome) {
+        becomeIdle();
+        // The outcome reveals no uncommitted data, so it need not wait for a commit.
+        slow.write.answer(outcome);
         context.scheduleTurn();
     }
 
-    /// Stops the running program.
-    ///
-    /// @return false if there is none
-    boolean stopProgram() {
-        if (running == null || !running.write.command.isProgram) return false;
-        stop(running, KILLED);
+    /// Stops the script that is under way, and returns false if there is none.
+    boolean stopScript() {
+        if (!(state instanceof OffLoop it) || !it.slow().write.command.isProgram) return false;
+        stop(it.slow(), KILLED);
         return true;
     }
 
-    private void finish(Raft core, OffLoopWrite execution, OffLoopWrite.Done done) {
+    private void finish(OffLoopWrite slow, OffLoopWrite.Done done) {
         if (mustWaitForMemory(done.entry(), ExecutedWrites.NONE)) return;
-        running = null;
-        execution.cancel();
-        expectsLong = execution.wasLong() && execution.write.command.isProgram;
+        becomeIdle();
+        expectsSlowScript = slow.wasLong() && slow.write.command.isProgram;
         var executed = new ExecutedWrites();
-        if (endExecution(done.entry(), execution.write, done.outcome(), executed, space.hasRoom()))
-            append(core, done.entry(), executed);
+        if (endExecution(done.entry(), slow.write, done.outcome(), executed, space.hasRoom()))
+            append(done.entry(), executed);
     }
 
-    private void proceed(Raft core, PiecedEntry entry) {
+    private void appendPieces(AppendingPieces pieces) {
+        var entry = pieces.entry();
         for (int i = 0; i < TURN_PIECES_MAX; i++) {
             // Each commit and each heartbeat starts another turn.
-            if (!entry.equals(pieces) || !core.acceptsProposals()) return;
+            if (!pieces.equals(state) || !raft.acceptsProposals()) return;
             if (!space.hasRoomFor(entry)) {
-                // The earlier writes of the entry are small.
+                // Only the last write is large. The earlier ones of the entry run again.
                 var last = entry.writes.isEmpty() ? null : entry.writes.removeLast();
                 putBack();
                 if (last != null) last.answer(SpaceCheck.NO_PIECES);
@@ -564,78 +443,68 @@ final class WriteExecutor implements EntryMaker {
             }
             if (storage.isCongested()) return;
             if (entry.isAtEnd()) {
-                pieces = null;
-                expect(core, entry.writes, 0);
-                log.append(core, entry.lastPiece(receipts.encode(entry.writes, 0, true)), null);
+                becomeIdle();
+                stages.appended.addNext(raft, entry.writes.callers(), entry.writes.outcomes(), 0);
+                log.append(raft, entry.lastPiece(receipts.encode(entry.writes, 0, true)), null);
             } else {
-                log.append(core, entry.nextPiece(), null);
+                log.append(raft, entry.nextPiece(), null);
             }
         }
-        rest();
+        yieldLoop();
     }
 
-    /// Returns the long or large write to the inbox. It has had no effect.
-    void putBack() {
-        parts.inbox.putFirst(takeBusy().stream().filter(write -> !write.isAnswered()).toList());
+    /// Returns the writes that are under way to the inbox. They have had no effect.
+    private void putBack() {
+        stages.inbox.putUnansweredFirst(cancel());
     }
 
-    private List<PendingWrite> takeBusy() {
-        var writes = busyWrites();
-        if (running != null) running.cancel();
-        running = null;
-        pieces = null;
+    @Override
+    public List<PendingWrite> cancel() {
+        var writes = state.writes();
+        becomeIdle();
         return writes;
     }
 
-    /// Returns the callers of the long or large write.
-    List<PendingWrite> busyWrites() {
-        if (running != null) return List.of(running.write);
-        return pieces == null ? List.of() : pieces.writes.callers();
+    /// Every slow or large write ends here, which stops its thread and releases its reservation.
+    private void becomeIdle() {
+        if (state instanceof OffLoop it) it.slow().cancel();
+        state = Idle.IDLE;
     }
 
-    /// Gives up a long or large write for which no caller waits any more.
-    void expire(long nowNanos) {
-        var writes = busyWrites();
+    @Override
+    public void expire(long nowNanos) {
+        var writes = state.writes();
         if (writes.isEmpty() || !writes.stream().allMatch(write -> write.isOverdue(nowNanos)))
             return;
-        PendingCall.answerAll(takeBusy(), LATE);
+        PendingCall.answerAll(cancel(), LATE);
     }
 
-    private void countBusyTime() {
-        long now = loop.nanoTime();
-        // A last piece, or a write with a large reply, must be applied before the next write.
-        boolean holdsBack = !isReady() || waitsForEviction
-                || pendingBytes() >= parts.settings.limits().uncommittedBytesMax();
-        boolean isCongested = (holdsBack || now - storingUntilNanos < 0) && storage.isCongested();
-        if (holdsBack && !isCongested) storingUntilNanos = now + STORING_NANOS;
-        if (isCongested ? now - storingUntilNanos < 0 : holdsBack)
-            busyNanos += now - busySinceNanos;
-        busySinceNanos = now;
+    void countBusyTime() {
+        busyTime.countTo(loop.nanoTime(), awaitsEarlierWrites() || housekeeping.holdsWritesBack());
     }
 
-    /// Returns the time that writes were executed or appended in pieces since the last call.
-    long takeBusyNanos() {
+    @Override
+    public long takeBusyNanos() {
         countBusyTime();
-        long nanos = busyNanos;
-        busyNanos = 0;
-        return nanos;
+        return busyTime.takeNanos();
     }
 
     // Applied entries.
 
-    /// See [LayeredLog#commitLayer].
-    boolean commitLayer(long index) {
+    @Override
+    public boolean commitLayer(long index) {
         return log.commitLayer(index);
     }
 
-    void applied(Raft core, long index) {
-        if (!log.applied(index)) dropLayers(core);
+    @Override
+    public void applied(long index) {
+        if (!log.applied(index)) dropLayers();
     }
 
-    /// Called if the tables were replaced, or may be wrong.
-    void dropLayers(Raft core) {
+    @Override
+    public void dropLayers() {
         putBack();
-        log.dropLayers(core.last().index());
+        log.dropLayers(raft.last().index());
         leases.restart();
         receipts.dropAll();
     }

@@ -1,6 +1,6 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.transport.PeerMessage.Forward;
+import org.bellwether.transport.Addressee;
 
 /// Keeps the writes that clients send to this node in order while leadership moves between other
 /// nodes (ADR 13).
@@ -18,9 +18,9 @@ public class WriteOrder {
     /// The latest term whose leader refused a write because it no longer led.
     private long endedTerm;
 
-    /// Returns [Forward#hops] for writes to the leader of this term. Hook for a planted bug.
-    public int hops(long leaderTerm) {
-        return Forward.hopsIn(leaderTerm);
+    /// Returns the addressee of writes to the leader of this term. Hook for a planted bug.
+    public Addressee addressee(long leaderTerm) {
+        return Addressee.leaderOf(leaderTerm);
     }
 
     /// Whether writes must wait that would be appended in this term. Hook for a planted bug.
@@ -28,9 +28,9 @@ public class WriteOrder {
         return next <= endedTerm || unanswered > 0 && next != term;
     }
 
-    /// Like [#hops], for the pop of a blocking call. Hook for a planted bug.
-    public int hopsOfClaim(long leaderTerm) {
-        return Forward.hopsIn(leaderTerm);
+    /// Like [#addressee], for the pop of a blocking call. Hook for a planted bug.
+    public Addressee addresseeOfPop(long leaderTerm) {
+        return Addressee.leaderOf(leaderTerm);
     }
 
     /// Whether writes must wait for this node's own entries of an earlier term, or for a fence. Hook

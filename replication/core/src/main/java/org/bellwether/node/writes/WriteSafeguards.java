@@ -33,7 +33,7 @@ public class WriteSafeguards {
         return ttlMillis;
     }
 
-    /// Whether a new leader shortens that time to what a [LeaseHandover] reports.
+    /// Whether a new leader shortens that time to what its predecessor reports; see [LeaseKeeper].
     public boolean inheritsLeaseTimes() {
         return true;
     }

@@ -1,34 +1,22 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
-import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Result;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
-import org.bellwether.node.config.NodeSettings;
-import org.bellwether.node.config.Slicing;
-import org.bellwether.node.context.EventLog;
-import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.context.Platform;
-import org.bellwether.node.loop.Loop;
-import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderTerm;
-import org.bellwether.node.queues.QueueMonitor;
-import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
@@ -36,203 +24,131 @@ import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.requests.Write;
-import org.bellwether.node.state.Eviction;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RequestDescription;
-import org.bellwether.request.RulesVersion;
-import org.bellwether.storage.Storage;
+import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.bellwether.transport.PeerMessage.ForwardReply;
-import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/// Handles writes from the caller to the outcome (ADR 30).
+/// The entrance of the write path. It passes each write to the current [WriteRole], and tells the
+/// [WriteStages] what the log and the other nodes have decided. Used on the loop only.
 ///
-/// 1. Each becomes a [PendingWrite], and waits in the [Inbox] until the end of the loop's turn.
-/// 2. The leader executes and appends it ([WriteExecutor]). Other nodes forward it to the leader
-///    ([ForwardedWrites]).
-/// 3. Its caller waits until the entry is applied ([AppendedWrites]), or until the leader or the log
-///    answers ([SentRequests]). A write that turns out never to have run returns to step 1 (ADR 31).
+/// The [package's description][org.bellwether.node.writes] explains why a write runs exactly once.
 public final class Writes {
-    private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration MOVE_RETRY = Duration.ofSeconds(1);
-    private static final Outcome TABLES_FULL = new Outcome.Refused(new Refusal.StorageFull(
-            "the leader's storage is full, on its disk or in memory; reads still work"));
-
-    private final Limits limits;
-    private final NodeId self;
-    private final Loop loop;
-    private final Deadlines deadlines;
-    private final Machine machine;
-    private final Storage storage;
-    private final Transport transport;
+    private final WriteParts parts;
     private final NodeContext context;
-    private final ClusterMonitor cluster;
-    private final Inbox inbox;
-    private final LeaderAckedWrites leaderAcked;
-    private final AppendedWrites appended;
-    private final ForwardedWrites forwarded;
-    private final WriteOrder order;
-    private final UnchangedWrites unchanged;
-    private final LeaderReads reads;
+    private final Machine machine;
+    private final Deadlines deadlines;
     private final SentRequests sent;
-    private final FencedRequests fenced = new FencedRequests();
-    private final ForwardReplies replies;
-    private final LeaseHandover leaseHandover;
-    private final LegacyWrites legacy;
-    private final LegacyWrites.LeaderParts legacyParts;
-    private final WriteExecutor.Parts executorParts;
-    /// Null unless this node leads.
-    private @Nullable EntryMaker maker;
-    /// The `maker`, unless it follows legacy rules.
-    private @Nullable WriteExecutor executor;
-    private long lastBatchNanos;
-    private boolean turnScheduled;
-    private boolean moveRequested;
+    private final WriteStages stages;
+    private final LeaseKeeper leases;
+    private final MembershipRepair repair;
+    private WriteRole role;
 
-    public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
-            WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster,
-            Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
-            SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy, Eviction eviction,
-            QueueMonitor queues) {
-        this.limits = settings.limits();
-        this.self = settings.self();
-        this.loop = platform.loop();
-        this.deadlines = new Deadlines(loop, limits);
-        this.machine = state.machine();
-        this.storage = state.storage();
-        this.transport = transport;
-        this.context = context;
-        this.cluster = cluster;
-        this.inbox = new Inbox(limits);
-        this.leaderAcked = new LeaderAckedWrites(events);
-        this.appended = new AppendedWrites(inbox, unknown, leaderAcked);
-        this.order = order;
-        this.reads = reads;
-        this.unchanged = new UnchangedWrites(context, storage, reads, safeguards, inbox);
-        this.sent = sent;
-        this.replies = new ForwardReplies(context);
-        this.legacy = legacy;
-        this.legacyParts = new LegacyWrites.LeaderParts(state, limits, context, inbox, appended,
-                safeguards);
-        this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
-                appended, unchanged, replies, safeguards, eviction, queues, platform.wallMillis());
-        this.leaseHandover = new LeaseHandover(self, context);
-        machine.onLease(id -> {
-            if (executor != null) executor.leases().changed(id);
-        });
-        this.forwarded = new ForwardedWrites(limits, inbox, order, sent, context::send);
+    public Writes(WriteParts parts) {
+        this.parts = parts;
+        this.context = parts.context();
+        this.machine = parts.machine();
+        this.deadlines = new Deadlines(parts.loop(), parts.limits());
+        this.sent = parts.sent();
+        this.stages = new WriteStages(parts);
+        this.leases = new LeaseKeeper(parts, this);
+        this.repair = new MembershipRepair(parts, this);
+        this.role = new FollowerWrites(parts, stages);
     }
 
     /// Whether writes wait for the end of a turn, or for a leader.
     public boolean isWaiting() {
-        return !inbox.isEmpty() || executor != null && executor.isBusy();
+        return !stages.inbox.isEmpty() || role.execution().state().isBusy();
     }
 
     /// Estimates the memory of the waiting and the executed writes.
     public long heapBytes() {
-        return inbox.encodedBytes() + forwarded.unansweredBytes() + appended.work()
-                + unchanged.bytes()
-                + (executor == null ? 0 : executor.pieceBytes());
+        return stages.inbox.encodedBytes() + stages.forwarded.unansweredBytes()
+                + stages.executedBytes() + role.execution().state().pieceBytes();
     }
 
     /// See [Inbox#rejectLargest].
     public boolean rejectLargestWaiting(Outcome outcome) {
-        return inbox.rejectLargest(outcome);
+        return stages.inbox.rejectLargest(outcome);
     }
 
     /// Whether a caller still waits for an outcome.
     boolean hasUnanswered() {
-        return isWaiting() || appended.hasCallers() || unchanged.hasCallers() || !sent.isEmpty();
+        return isWaiting() || stages.hasExecutedCallers() || !sent.isEmpty();
     }
 
     /// Returns the number of writes that wait for the end of a turn, or for a leader.
     public int waitingWrites() {
-        return inbox.size();
+        return stages.inbox.size();
     }
 
     /// Returns the number of entries with writes of this leader that are not applied yet.
     public int appendedEntries() {
-        return appended.entryCount();
+        return stages.appended.entryCount();
     }
 
     /// Returns the number of writes that the leader has received from this node and not answered.
     public int forwardedWrites() {
-        return forwarded.unansweredWrites();
+        return stages.forwarded.unansweredWrites();
     }
 
     public void start(Recovered recovered) {
-        leaderAcked.recover(self, recovered);
+        stages.leaderAcked.recover(parts.settings().self(), recovered);
     }
+
+    // Arriving writes.
 
     /// Adds a write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        add(RequestId.Local.WRITE, 0, command, ack, deadlineNanos, reply);
+        add(RequestId.Local.WRITE, Addressee.AnyLeader.UNSENT, command, ack, deadlineNanos, reply);
     }
 
     /// Adds the pop of a blocking call, which this node performs in this term or never.
     public void addClaimed(RequestId.BlockedPop id, long term, Command pop, long deadlineNanos,
             Consumer<? super Outcome> reply) {
-        add(id, order.hopsOfClaim(term), pop, Ack.QUORUM, deadlineNanos, reply);
+        add(id, parts.order().addresseeOfPop(term), pop, Ack.QUORUM, deadlineNanos, reply);
     }
 
-    private void add(RequestId id, int hops, Command command, Ack ack, long deadlineNanos,
-            Consumer<? super Outcome> reply) {
+    /// Adds a write that this node needs for itself, and runs `answered` after any outcome.
+    void addOwn(Command command, Duration timeout, Runnable answered) {
+        add(command, Ack.QUORUM, deadlines.nanosAfter(timeout), _ -> answered.run());
+    }
+
+    private void add(RequestId id, Addressee addressee, Command command, Ack ack,
+            long deadlineNanos, Consumer<? super Outcome> reply) {
         Write write;
         try {
-            write = new Write(legacy.inCurrentRules(command, machine), machine.calls());
+            write = new Write(parts.legacy().inCurrentRules(command, machine), machine.calls());
         } catch (IllegalArgumentException malformed) {
             reply.accept(notACommand(malformed));
             return;
         }
-        add(new PendingWrite(id, write, ack, hops, deadlineNanos, reply));
+        add(new PendingWrite(id, write, ack, addressee, deadlineNanos, reply));
     }
 
     void add(PendingWrite write) {
-        enqueue(write);
+        role.enqueue(write);
         context.scheduleTurn();
-    }
-
-    /// The leader reads the rows of a write from a slow disk while the write waits for its turn.
-    private void enqueue(PendingWrite write) {
-        if (fenced.contains(write)) {
-            write.answer(Inbox.LOST_WITH_LEADERSHIP);
-            return;
-        }
-        inbox.add(write);
-        var command = write.command.ifSmall();
-        if (executor != null && command instanceof LeaseEdit.Renew renewal)
-            executor.leases().arrived(write, renewal);
-        if (executor == null || !storage.isSlow() || command == null || write.isAnswered()) return;
-        var parts = RequestDescription.of(command).parts();
-        // The caller is a front end, which must not get the failure of a read.
-        context.guard(() -> {
-            if (machine.missingRows(parts).isEmpty()) return;
-            write.isLoading = true;
-            reads.load(parts, () -> {
-                write.isLoading = false;
-                context.scheduleTurn();
-            });
-        });
     }
 
     /// Receives writes from a node that considers this one the leader.
     public void received(NodeId from, Forward forward) {
-        int millis = Math.clamp(forward.timeoutMillis(), 0, limits.timeoutMillisMax());
-        long deadline = loop.nanoTime() + Duration.ofMillis(millis).toNanos();
+        int millis = Math.clamp(forward.timeoutMillis(), 0, parts.limits().timeoutMillisMax());
+        long deadline = parts.loop().nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
-        if (executor != null && forward.wantsReceipts())
-            executor.receipts().dropAnswered(from, forward);
-        // The sender answers impatient callers itself. With `Ack.ALL`, they need a reply in time.
-        long patienceNanos = forward.ack() == Ack.ALL
+        role.execution().onForward(from, forward);
+        // The sender enforces its callers' timeouts, so this deadline may move. With `Ack.ALL` it
+        // may not, because the caller needs the reply that is sent at the deadline.
+        long graceNanos = forward.ack() == Ack.ALL
                 ? 0
                 : deadlines.patienceNanos(Duration.ofMillis(millis));
         for (int i = 0; i < forward.commands().size(); i++) {
             var id = new RequestId.Forwarded(from, forward.id(), i, forward.wantsReceipts());
-            var reply = replies.callerOf(id, patienceNanos);
+            var reply = stages.replies.callerOf(id, graceNanos);
             if (isOutdated)
                 reply.accept(new Outcome.NotLeader(null));
             else
@@ -241,32 +157,31 @@ public final class Writes {
         context.scheduleTurn();
     }
 
-    /// Whether this message is for the leader of another term: it waited in a socket, for example, while this node was
-    /// paused. Its sender may have sent later writes to the next leader.
+    /// Whether the message is for the leader of a term in which this node does not lead. Its sender
+    /// may have sent the same writes to the next leader, so they must not run here.
     private boolean isOutdated(Forward forward) {
-        var core = context.core();
-        return Forward.nameTerm(forward.hops()) && (core == null || !core.leads()
-                || forward.hops() != Forward.hopsIn(core.term()));
+        var raft = context.core();
+        return forward.addressee() instanceof Addressee.LeaderOfTerm addressee && (raft == null
+                || !raft.leads() || !addressee.equals(Addressee.leaderOf(raft.term())));
     }
 
     /// Checks the command again, since a command that no node can apply must never reach the log.
+    /// The executor decodes and checks a large one later, off the loop.
     private void addForwarded(RequestId.Forwarded id, Forward forward, long deadline,
             Consumer<Outcome> reply) {
         var encoded = forward.commands().get(id.index());
-        if (executor != null && encoded.length > WriteExecutor.LOOP_COMMAND_BYTES_MAX
+        if (role.execution().isActive() && encoded.length > WriteExecutor.LOOP_COMMAND_BYTES_MAX
                 && !CommandCodec.isProgram(encoded)) {
-            enqueue(new PendingWrite(id, Write.undecoded(encoded), forward.ack(), forward.hops(),
-                    deadline, reply));
+            role.enqueue(new PendingWrite(id, Write.undecoded(encoded), forward.ack(),
+                    forward.addressee(), deadline, reply));
             return;
         }
         try {
             var command = CommandCodec.decode(encoded, machine.calls());
             var refusal = refusal(command, forward.ack());
             if (refusal == null) {
-                enqueue(new PendingWrite(id, new Write(command, encoded, machine.calls()),
-                        forward.ack(),
-                        forward.hops(),
-                        deadline, reply));
+                role.enqueue(new PendingWrite(id, new Write(command, encoded, machine.calls()),
+                        forward.ack(), forward.addressee(), deadline, reply));
             } else {
                 reply.accept(new Outcome.Refused(refusal));
             }
@@ -276,7 +191,7 @@ public final class Writes {
     }
 
     boolean allowsUploads() {
-        return legacy.allowsUploads(machine);
+        return parts.legacy().allowsUploads(machine);
     }
 
     private static Outcome notACommand(IllegalArgumentException why) {
@@ -290,21 +205,16 @@ public final class Writes {
         return refusal == null ? ack.check(command) : refusal;
     }
 
+    // Other messages.
+
     public void received(NodeId from, ForwardReply reply) {
         sent.received(from, reply);
         scheduleTurnIfWaiting();
     }
 
-    /// Confirms the fence once the covered writes that are here already have run. Their node asks
-    /// again until then.
-    public void received(Raft core, NodeId from, PeerMessage.FenceRequest fence) {
-        if (!core.leads() || core.term() != fence.term()) return;
-        fenced.add(from, fence);
-        if (inbox.contains(fenced::contains)
-                || executor != null && executor.busyWrites().stream().anyMatch(fenced::contains))
-            return;
-        context.send(from, new PeerMessage.FenceReply(fence.lastId(),
-                executorParts.safeguards().endOfFence(core)));
+    public void received(Raft raft, NodeId from, PeerMessage.FenceRequest fence) {
+        if (role instanceof LeaderWrites leader && raft.term() == fence.term())
+            leader.fence(from, fence);
     }
 
     public void received(NodeId from, PeerMessage.FenceReply reply) {
@@ -313,7 +223,7 @@ public final class Writes {
     }
 
     public void received(PeerMessage.LeaseTimes times) {
-        if (executorParts.safeguards().inheritsLeaseTimes()) leaseHandover.received(times);
+        leases.received(times);
     }
 
     /// Later writes may have waited for the outcome of forwarded ones.
@@ -321,150 +231,60 @@ public final class Writes {
         if (isWaiting()) context.scheduleTurn();
     }
 
-    /// Called at the end of a turn. Appends the waiting writes if this node leads, or forwards them to the leader.
-    /// Without a leader they stay until their deadline.
-    ///
-    /// @param leading null if this node does not lead
-    public void dispatch(Raft core, @Nullable LeaderTerm leading) {
-        // This leader is about to hand over to a node with correct tables.
-        if (core.leads() && !context.tablesAreTrusted()) return;
-        if (leading != null) leading.change(core, stopPrograms(inbox.takeMembershipChanges()));
-        if (executor != null && executor.isBusy()) {
-            executor.proceed(core);
-            return;
-        }
-        if (inbox.isEmpty()) return;
-        var leader = core.leader();
-        if (leading != null && core.acceptsProposals()) {
-            boolean hasRoom = context.logHasRoom() && storage.hasRoom();
-            var reserve = hasRoom ? null : new ReservedSpace(context);
-            if (reserve != null) reserve.filter(inbox);
-            if (storage.isCongested()) {
-                // Congestion ends when the storage has caught up, so the writes wait. A full disk stays full.
-                if (storage.isFull()) {
-                    inbox.answerAll(TABLES_FULL);
-                }
-            } else if (leading.acceptsWrites(core) && !isBatchFilling()
-                    && appended.work() < Limits.APPENDED_WORK_BYTES) {
-                boolean onlyForwarded = order.holdsBack(core.term());
-                if (entryMaker(core, leading).appendWrites(core, onlyForwarded, reserve))
-                    lastBatchNanos = loop.nanoTime();
-            }
-        } else if (!core.leads() && leader != null && transport.isLinked(leader)
-                && !order.holdsBack(core.term()) && !(isInDoubt() && order.holdsBackInDoubt())) {
-            forward(core, leader);
-        }
+    // The way into the log.
+
+    /// Appends or forwards the waiting writes. Called at the end of a turn.
+    public void dispatch(Raft raft) {
+        role.dispatch(raft);
     }
 
-    /// Whether writes of this replica may have to run again, before those in the inbox.
-    private boolean isInDoubt() {
-        return sent.hasFencedForwards() || appended.hasCallers() || unchanged.hasCallers();
-    }
-
-    /// Whether to wait for more writes. Each batch costs every node a sync, so the next one collects while another is on
-    /// its way: until it is large enough, or until the wait would cost more than the sync.
-    private boolean isBatchFilling() {
-        if (appended.entryCount() == 0 || inbox.bytes() >= Limits.BATCH_BYTES) return false;
-        long left = lastBatchNanos + Limits.BATCH_WAIT.toNanos() - loop.nanoTime();
-        if (left <= 0) return false;
-        if (!turnScheduled) {
-            turnScheduled = true;
-            loop.schedule(Duration.ofNanos(left), () -> {
-                turnScheduled = false;
-                context.scheduleTurn();
-            });
-        }
-        return true;
-    }
-
-    /// Returns the maker for the rules in effect, which an upgrade changes within a term.
-    public EntryMaker entryMaker(Raft core, LeaderTerm leading) {
-        if (executor == null && machine.version() >= RulesVersion.V5) {
-            executor = new WriteExecutor(executorParts, core, leading);
-            maker = executor;
-        }
-        if (maker == null) maker = legacy.entryMaker(legacyParts, leading);
-        return maker;
+    /// Returns the maker of this node's entries. The node must lead.
+    public EntryMaker entryMaker() {
+        if (role instanceof LeaderWrites leader) return leader.entryMaker();
+        throw new IllegalStateException("only a leader makes entries");
     }
 
     /// Called before this leader hands leadership over.
-    public void beforeTransfer(Raft core) {
-        if (executor != null) executor.beforeTransfer(core);
-    }
-
-    /// Answers each [Command.StopProgram], and returns the other changes. A program on the loop has
-    /// ended before this runs.
-    private List<PendingWrite> stopPrograms(List<PendingWrite> changes) {
-        if (changes.isEmpty()) return changes;
-        var others = new ArrayList<PendingWrite>();
-        for (var write : changes) {
-            if (write.command.change instanceof Command.StopProgram) {
-                boolean hasStopped = executor != null && executor.stopProgram();
-                write.answer(new Outcome.Applied(
-                        hasStopped ? Result.Done.DONE : Result.Absent.ABSENT, storage.revision()));
-            } else {
-                others.add(write);
-            }
-        }
-        return others;
+    public void beforeTransfer() {
+        role.execution().beforeTransfer();
     }
 
     /// Returns for how long this leader has executed writes since the last call.
     public long takeBusyNanos() {
-        return executor == null ? 0 : executor.takeBusyNanos();
+        return role.execution().takeBusyNanos();
     }
 
     /// Applies a committed entry of this leader by its layer.
     ///
     /// @return false if the entry must be applied from its payload
     public boolean commitLayer(long index) {
-        return executor != null && executor.commitLayer(index);
-    }
-
-    private void forward(Raft core, NodeId leader) {
-        var accepted = new ArrayList<PendingWrite>();
-        var taken = new ArrayList<>(inbox.takeStops());
-        taken.addAll(forwarded.take(core.membership().members().size()));
-        for (var write : taken) {
-            if (write.dropIfUnwanted(loop)) continue;
-            var tooNew = legacy.refusalToForward(write.command, machine);
-            // The first release cannot read an upgrade.
-            if (write.hops >= limits.forwardHopsMax()
-                    || write.command.change instanceof Command.Upgrade) {
-                write.answer(new Outcome.NotLeader(core.membership().find(leader)));
-            } else if (tooNew != null) {
-                write.answer(new Outcome.Refused(tooNew));
-            } else {
-                accepted.add(write);
-            }
-        }
-        forwarded.forward(core, accepted, loop.nanoTime(), machine.version() >= RulesVersion.V6);
-        if (!taken.isEmpty()) scheduleTurnIfWaiting();
+        return role.execution().commitLayer(index);
     }
 
     /// Sends the outcomes of this turn to the nodes that forwarded the writes.
     public void sendReplies() {
-        replies.send();
+        stages.replies.send();
     }
 
-    /// A membership is about to be appended as the next entry.
-    public void membershipProposed(Raft core, PendingWrite caller) {
-        appended.add(new AppendedEntry(new Position(core.term(), core.last().index() + 1),
-                List.of(caller), List.of(), 0));
+    /// Lets a caller wait for the membership that is appended next.
+    public void membershipProposed(Raft raft, PendingWrite caller) {
+        stages.appended.addNext(raft, List.of(caller), List.of(), 0);
     }
 
-    /// Called after each event that the core has handled.
-    public void progressed(Raft core) {
-        appended.progressed(core);
-        leaseHandover.progressed(core);
+    // Decisions of the log.
+
+    /// Called after each event that Raft has handled.
+    public void progressed(Raft raft) {
+        stages.appended.progressed(raft);
+        leases.progressed(raft);
     }
 
-    /// An entry of any kind was applied.
+    /// Called last for each applied entry. Its term and its receipts decide the writes in doubt.
     public void applied(Entry entry) {
         var at = entry.position();
-        leaderAcked.applied(at);
-        unchanged.applied(at);
-        appended.reachedTerm(at.term());
+        stages.leaderAcked.applied(at);
+        stages.unchanged.applied(at);
+        stages.appended.reachedTerm(at.term());
         sent.applied(at,
                 entry.kind() == Entry.Kind.COMMANDS
                         ? MutationPayload.receipts(entry.payload())
@@ -472,58 +292,53 @@ public final class Writes {
         scheduleTurnIfWaiting();
     }
 
-    /// An entry with commands was applied.
+    /// Answers the callers of an applied entry with commands or mutations.
     public void applied(Position at, List<Outcome> outcomes) {
-        var core = context.core();
-        if (executor != null && core != null) executor.applied(core, at.index());
-        unchanged.applying(at);
-        appended.applied(at, outcomes);
+        role.execution().applied(at.index());
+        stages.unchanged.applying(at);
+        stages.appended.applied(at, outcomes);
     }
 
-    /// A membership was applied.
+    /// Answers the caller of an applied membership.
     public void applied(Position at, Function<? super PendingWrite, Outcome> outcome) {
-        appended.applied(at, outcome);
+        stages.appended.applied(at, outcome);
     }
 
-    /// A snapshot replaced the entries up to this position.
+    /// Called when a snapshot has replaced the entries up to this position.
     public void snapshotInstalled(Position at) {
-        leaderAcked.snapshotInstalled(at);
+        stages.leaderAcked.snapshotInstalled(at);
         dropLayers();
-        appended.snapshotInstalled(at);
-        executorParts.safeguards().snapshotInstalled(sent);
+        stages.appended.snapshotInstalled(at);
+        parts.safeguards().snapshotInstalled(sent);
         scheduleTurnIfWaiting();
     }
 
     private void dropLayers() {
-        var core = context.core();
-        if (executor != null && core != null) executor.dropLayers(core);
-        unchanged.abandon();
+        role.execution().dropLayers();
+        stages.unchanged.abandon();
     }
 
-    /// The tables turned out to be wrong, and with them the outcomes that they would give.
+    /// Called when this node's data has proved wrong, and with it the outcomes that wait here.
     public void abandonAppended() {
         dropLayers();
-        appended.abandon(UnknownOutcomes.Cause.SNAPSHOT,
+        stages.appended.abandon(UnknownOutcomes.Cause.SNAPSHOT,
                 "this node's data is not the majority's");
     }
 
-    /// @param ended the term in which this node led until now; null if it did not lead
-    public void leaderChanged(Raft core, @Nullable LeaderTerm ended) {
-        if (executor != null && machine.version() >= RulesVersion.V6 && context.tablesAreTrusted())
-            leaseHandover.steppedDown(core, executor.leases());
-        dropEntryMaker();
-        fenced.clear();
-        if (ended != null) ended.end().forEach(inbox::add);
-        inbox.refuseForwarded();
-        appended.leaderChanged(core);
-        giveUpFormerLeaders(core);
-    }
+    // Failures and time.
 
-    /// The layers end with the term. Outcomes that wait for their entries stay.
-    private void dropEntryMaker() {
-        if (executor != null) executor.putBack();
-        executor = null;
-        maker = null;
+    /// Changes the role, because the term or the known leader has changed.
+    ///
+    /// @param term null unless this node leads from now on
+    public void leaderChanged(Raft raft, @Nullable LeaderTerm term) {
+        var former = role;
+        role = term == null
+                ? new FollowerWrites(parts, stages)
+                : new LeaderWrites(parts, stages, leases, raft, term);
+        if (former instanceof LeaderWrites leader) leader.stepDown();
+        stages.inbox.refuseForwarded();
+        stages.appended.leaderChanged(raft);
+        giveUpFormerLeaders(raft);
     }
 
     public void linkClosed(NodeId peer) {
@@ -538,55 +353,44 @@ public final class Writes {
 
     /// See [PendingCall#postpone].
     public void postpone(long nanos) {
-        inbox.postpone(nanos);
-        if (executor != null) PendingCall.postpone(executor.busyWrites(), nanos);
-        unchanged.postpone(nanos);
-        appended.postpone(nanos);
+        stages.inbox.postpone(nanos);
+        PendingCall.postpone(role.execution().state().writes(), nanos);
+        stages.unchanged.postpone(nanos);
+        stages.appended.postpone(nanos);
         sent.postpone(nanos);
     }
 
-    /// Ends the leases whose time is over.
-    ///
-    /// @param leading null if this node does not lead
-    public void onTick(Raft core, @Nullable LeaderTerm leading) {
-        leaseHandover.onTick(core,
-                executor != null && leading != null && leading.acceptsWrites(core)
-                        ? executor.leases()
-                        : null);
-        if (leading == null || !context.tablesAreTrusted()) return;
-        if (!(entryMaker(core, leading) instanceof WriteExecutor executing)) return;
-        executing.leases().onTick((end, answered) -> add(end, Ack.QUORUM,
-                deadlines.nanosAfter(Duration.ofMillis(limits.timeoutMillisMax())),
-                _ -> answered.run()));
-        executing.onTick(core);
+    public void onTick(Raft raft) {
+        leases.onTick(raft, role);
+        if (role instanceof LeaderWrites leader) leader.onTick();
     }
 
     /// Answers the writes whose time is over.
-    public void expire(Raft core, long nowNanos) {
-        if (inbox.hasOverdue(nowNanos)) inbox.expire(nowNanos, whyNotAccepted(core));
-        if (executor != null) executor.expire(nowNanos);
-        appended.expire(nowNanos);
-        unchanged.expire(nowNanos);
+    public void expire(Raft raft, long nowNanos) {
+        if (stages.inbox.hasOverdue(nowNanos)) stages.inbox.expire(nowNanos, whyNotAccepted(raft));
+        role.execution().expire(nowNanos);
+        stages.appended.expire(nowNanos);
+        stages.unchanged.expire(nowNanos);
         sent.expireForwards(nowNanos);
     }
 
-    public void onHeartbeat(Raft core) {
-        if (executor != null && context.tablesAreTrusted()) executor.onHeartbeat(core);
-        sent.requestFence(core.term(), context::send);
-        giveUpFormerLeaders(core);
-        if (core.leader() != null && !moveRequested) correctMembership(core);
+    public void onHeartbeat(Raft raft) {
+        role.execution().onHeartbeat();
+        sent.requestFence(raft.term(), context::send);
+        giveUpFormerLeaders(raft);
+        repair.onHeartbeat(raft);
     }
 
-    private Outcome whyNotAccepted(Raft core) {
-        if (core.leads() && storage.isCongested()) {
-            return storage.isFull()
-                    ? TABLES_FULL
+    private Outcome whyNotAccepted(Raft raft) {
+        if (raft.leads() && parts.storage().isCongested()) {
+            return parts.storage().isFull()
+                    ? LeaderWrites.STORAGE_FULL
                     : new Outcome.Overloaded(Busy.FULL,
                             "the leader's storage is congested; reads still work");
         }
-        boolean followsLarge = core.leader() != null
-                && forwarded.unansweredBytes() > limits.entryBytesMax();
-        return appended.work() >= Limits.APPENDED_WORK_BYTES || executor != null && core.leads()
+        boolean followsLarge = raft.leader() != null
+                && stages.forwarded.unansweredBytes() > parts.limits().entryBytesMax();
+        return stages.appended.work() >= Limits.APPENDED_WORK_BYTES || role.execution().isActive()
                 || followsLarge
                         ? new Outcome.Overloaded(Busy.FULL,
                                 "the leader is still busy with earlier writes")
@@ -594,26 +398,18 @@ public final class Writes {
                                 "no leader accepted the write in time");
     }
 
-    /// Asks the leader to correct the membership if this node was started with other options.
-    private void correctMembership(Raft core) {
-        var move = cluster.correction(core);
-        if (move == null) return;
-        moveRequested = true;
-        add(move, Ack.QUORUM, deadlines.nanosAfter(MOVE_TIMEOUT),
-                _ -> loop.schedule(MOVE_RETRY, () -> moveRequested = false));
-    }
-
-    private void giveUpFormerLeaders(Raft core) {
-        if (core.leader() == null || sent.isEmpty()) return;
-        sent.giveUpFormerLeaders(core.term(), cluster::silence, loop.nanoTime());
+    private void giveUpFormerLeaders(Raft raft) {
+        if (raft.leader() == null || sent.isEmpty()) return;
+        sent.giveUpFormerLeaders(raft.term(), parts.cluster()::silence, parts.loop().nanoTime());
         scheduleTurnIfWaiting();
     }
 
     public void close(String why) {
-        dropEntryMaker();
-        unchanged.abandon();
-        inbox.answerAll(new Outcome.Overloaded(Busy.NOT_READY, why));
+        stages.inbox.putUnansweredFirst(role.execution().cancel());
+        role = new FollowerWrites(parts, stages);
+        stages.unchanged.abandon();
+        stages.inbox.answerAll(new Outcome.Overloaded(Busy.NOT_READY, why));
         sent.close(why);
-        appended.abandon(UnknownOutcomes.Cause.SHUTDOWN, why);
+        stages.appended.abandon(UnknownOutcomes.Cause.SHUTDOWN, why);
     }
 }

@@ -11,13 +11,14 @@ import org.bellwether.machine.call.NoCalls;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.Write;
+import org.bellwether.transport.Addressee;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
     private static PendingWrite write(int hops) {
         var put = new Command.Put(Bytes.utf8("key"), Bytes.EMPTY);
         return new PendingWrite(RequestId.Local.WRITE, new Write(put, NoCalls.TABLE), Ack.QUORUM,
-                hops, 0, _ -> {
+                new Addressee.AnyLeader(hops), 0, _ -> {
                 });
     }
 

@@ -1,0 +1,57 @@
+package org.bellwether.node.writes;
+
+import java.util.List;
+import org.bellwether.api.NodeId;
+import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.transport.PeerMessage.Forward;
+
+/// The work that a leader has done ahead of its storage: the layers of its entries, and the slow or
+/// large write that is under way. [WriteExecutor] does such work. The defaults describe a node that
+/// does none, because it follows, or leads under legacy rules.
+interface Execution {
+    Execution NONE = new Execution() {
+    };
+
+    /// Whether this node executes writes before it appends them.
+    default boolean isActive() {
+        return false;
+    }
+
+    default ExecutorState state() {
+        return ExecutorState.Idle.IDLE;
+    }
+
+    /// Returns the state to idle, and releases its memory.
+    ///
+    /// @return the writes that were under way, which have had no effect
+    default List<PendingWrite> cancel() {
+        return List.of();
+    }
+
+    /// Applies a committed entry by its layer, and returns false if it has none.
+    default boolean commitLayer(long index) {
+        return false;
+    }
+
+    /// Called when an entry was applied, by its layer or from its payload.
+    default void applied(long index) {}
+
+    /// Drops all work, because the storage below it was replaced, or may be wrong.
+    default void dropLayers() {}
+
+    /// Called before the writes of a forward arrive. It names the outcomes that its sender has.
+    default void onForward(NodeId from, Forward forward) {}
+
+    /// Gives up the writes under way if the time of all their callers is over.
+    default void expire(long nowNanos) {}
+
+    default void onHeartbeat() {}
+
+    /// Called before this leader hands leadership over.
+    default void beforeTransfer() {}
+
+    /// Returns for how long writes have kept this node busy since the last call.
+    default long takeBusyNanos() {
+        return 0;
+    }
+}

@@ -1,0 +1,57 @@
+package org.bellwether.node.writes;
+
+import java.util.ArrayList;
+import org.bellwether.api.Command;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
+
+/// Forwards the waiting writes to the leader. Without a leader, they wait until their deadlines.
+record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole {
+    @Override
+    public void enqueue(PendingWrite write) {
+        stages.inbox.add(write);
+    }
+
+    @Override
+    public Execution execution() {
+        return Execution.NONE;
+    }
+
+    @Override
+    public void dispatch(Raft raft) {
+        var leader = raft.leader();
+        if (stages.inbox.isEmpty() || leader == null || !parts.transport().isLinked(leader)) return;
+        if (!awaitsEarlierWrites(raft.term())) forward(raft, leader);
+    }
+
+    /// Whether earlier writes may still return to the inbox. Later ones must not overtake them.
+    private boolean awaitsEarlierWrites(long term) {
+        boolean isInDoubt = parts.sent().hasFencedForwards() || stages.hasExecutedCallers();
+        return parts.order().holdsBack(term) || (isInDoubt && parts.order().holdsBackInDoubt());
+    }
+
+    private void forward(Raft raft, NodeId leader) {
+        var accepted = new ArrayList<PendingWrite>();
+        var taken = new ArrayList<>(stages.inbox.takeStops());
+        taken.addAll(stages.forwarded.take(raft.membership().members().size()));
+        for (var write : taken) {
+            if (write.dropIfUnwanted(parts.loop())) continue;
+            var tooNew = parts.legacy().refusalToForward(write.command, parts.machine());
+            // The first release cannot read an upgrade.
+            if (!write.addressee.allowsForwarding(parts.limits().forwardHopsMax())
+                    || write.command.change instanceof Command.Upgrade) {
+                write.answer(new Outcome.NotLeader(raft.membership().find(leader)));
+            } else if (tooNew != null) {
+                write.answer(new Outcome.Refused(tooNew));
+            } else {
+                accepted.add(write);
+            }
+        }
+        stages.forwarded.forward(raft, accepted, parts.loop().nanoTime(),
+                parts.machine().version() >= RulesVersion.V6);
+        if (!taken.isEmpty() && !stages.inbox.isEmpty()) parts.context().scheduleTurn();
+    }
+}

@@ -1,0 +1,147 @@
+package org.bellwether.node.writes;
+
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Predicate;
+import org.bellwether.api.Bytes;
+import org.bellwether.machine.Layers;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.StoredKey;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.node.membership.LeaderTerm;
+import org.bellwether.node.state.Eviction;
+import org.bellwether.raft.Raft;
+import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the entries that an executing leader needs for itself: markers, removals of expired keys,
+/// evictions, and notes about job queues. It lives for one term.
+final class Housekeeping implements Eviction.LogEnd {
+    private final WriteParts parts;
+    private final WriteExecutor executor;
+    private final Raft raft;
+    private final LeaderTerm term;
+    private final LayeredLog log;
+    private final SpaceCheck space;
+    private final DeferredEntries deferred = new DeferredEntries();
+    private boolean holdsWritesBack;
+
+    Housekeeping(WriteParts parts, WriteExecutor executor, Raft raft, LeaderTerm term) {
+        this.parts = parts;
+        this.executor = executor;
+        this.raft = raft;
+        this.term = term;
+        this.log = executor.log;
+        this.space = executor.space;
+    }
+
+    /// Appends what must precede the next writes, and returns whether they may follow in this turn.
+    boolean prepareForWrites() {
+        return !appendDeferred() && makeRoom(false);
+    }
+
+    /// Whether writes wait until enough keys are evicted.
+    boolean holdsWritesBack() {
+        return holdsWritesBack;
+    }
+
+    void onTick() {
+        if (holdsWritesBack) parts.context().scheduleTurn();
+        makeRoom(true);
+        appendQueueNotes();
+    }
+
+    boolean appendRemoval(Stamp stamp, List<Bytes> rowKeys) {
+        if (!executor.isReady()) {
+            deferred.addRemoval(rowKeys);
+            return false;
+        }
+        var entry = executor.openOnLoop(stamp, TurnBudget.unlimited());
+        entry.removeDue(rowKeys);
+        // Full storage may have no space for pieces.
+        if (entry.needsPieces() && rowKeys.size() > 1)
+            return appendRemoval(stamp, rowKeys.subList(0, rowKeys.size() / 2));
+        if (!space.fitsIntoLog(entry.bytes())) return false;
+        executor.appendEntry(entry, ExecutedWrites.NONE);
+        return true;
+    }
+
+    boolean appendMarker(byte[] marker) {
+        if (executor.state().isBusy()) return deferred.addMarker(marker);
+        log.appendMarker(raft, marker);
+        return true;
+    }
+
+    private void appendQueueNotes() {
+        if (!parts.queues().hasUnsaved() || !isOpen() || !space.hasRoom()) return;
+        var entry = executor.openOnLoop(term.stamp(), TurnBudget.unlimited());
+        parts.queues().saveIn(entry);
+        if (space.fitsIntoLog(entry.bytes())) executor.appendEntry(entry, ExecutedWrites.NONE);
+    }
+
+    /// Appends one entry that came due during a slow write, and returns whether there was one.
+    boolean appendDeferred() {
+        var marker = deferred.takeMarker();
+        var rowKeys = marker == null ? deferred.takeRemoval(log.layers(), term::stamp) : null;
+        if (marker == null && rowKeys == null) return false;
+        executor.yieldLoop();
+        if (rowKeys != null) appendRemoval(term.stamp(), rowKeys);
+        if (marker != null && space.hasRoom()) log.appendMarker(raft, marker);
+        return true;
+    }
+
+    /// Evicts keys if the data exceeds `maxmemory`, and returns whether writes may follow.
+    private boolean makeRoom(boolean isTick) {
+        if (!isOpen()) return false;
+        var admission = parts.eviction().makeRoom(this, isTick);
+        space.setRefusesGrowth(admission == Eviction.Admission.NO_GROWTH);
+        boolean mustWait = admission == Eviction.Admission.NONE_YET;
+        if (mustWait != holdsWritesBack) executor.countBusyTime();
+        holdsWritesBack = mustWait;
+        return !mustWait;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return parts.context().core() != null && executor.isReady() && raft.acceptsProposals()
+                && term.acceptsWrites(raft) && !parts.storage().isCongested();
+    }
+
+    @Override
+    public Layers layers() {
+        return log.layers();
+    }
+
+    @Override
+    public @Nullable Predicate<Location> knownQueues() {
+        return parts.queues().knownQueues();
+    }
+
+    @Override
+    public long index() {
+        return raft.last().index();
+    }
+
+    @Override
+    public Stamp stamp() {
+        return term.stamp();
+    }
+
+    @Override
+    public long rowBytes(long appliedBytes) {
+        return log.rowBytes(appliedBytes);
+    }
+
+    @Override
+    public void remove(Stamp stamp, List<Bytes> rowKeys) {
+        appendRemoval(stamp, rowKeys);
+    }
+
+    @Override
+    public void evict(Deque<StoredKey> chosen, long bytes) {
+        var entry = executor.openOnLoop(stamp(), TurnBudget.unlimited());
+        entry.evict(chosen, layers().catalog().settings(), bytes);
+        if (entry.hasChanged() && space.fitsIntoLog(entry.bytes()))
+            executor.appendEntry(entry, ExecutedWrites.NONE);
+    }
+}

@@ -1,0 +1,41 @@
+package org.bellwether.node.writes;
+
+import org.bellwether.api.Limits;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.config.Slicing;
+import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.node.membership.ClusterMonitor;
+import org.bellwether.node.queues.QueueMonitor;
+import org.bellwether.node.requests.SentRequests;
+import org.bellwether.node.requests.UnknownOutcomes;
+import org.bellwether.node.state.Eviction;
+import org.bellwether.storage.Storage;
+import org.bellwether.transport.Transport;
+
+/// The parts of the node with which the write path works.
+public record WriteParts(NodeSettings settings, Platform platform, LocalState state,
+        Transport transport, WriteOrder order, NodeContext context, EventLog events,
+        ClusterMonitor cluster, Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
+        SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy, Eviction eviction,
+        QueueMonitor queues) {
+    Limits limits() {
+        return settings.limits();
+    }
+
+    Loop loop() {
+        return platform.loop();
+    }
+
+    Machine machine() {
+        return state.machine();
+    }
+
+    Storage storage() {
+        return state.storage();
+    }
+}

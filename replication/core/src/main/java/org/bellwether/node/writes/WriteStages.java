@@ -1,0 +1,33 @@
+package org.bellwether.node.writes;
+
+/// The places in which writes and their outcomes wait. They outlive each [WriteRole], because
+/// callers keep waiting while the leader changes.
+final class WriteStages {
+    final Inbox inbox;
+    final ForwardedWrites forwarded;
+    final AppendedWrites appended;
+    final UnchangedWrites unchanged;
+    final LeaderAckedWrites leaderAcked;
+    final ForwardReplies replies;
+
+    WriteStages(WriteParts parts) {
+        inbox = new Inbox(parts.limits());
+        forwarded = new ForwardedWrites(parts.limits(), inbox, parts.order(), parts.sent(),
+                parts.context()::send);
+        leaderAcked = new LeaderAckedWrites(parts.events());
+        appended = new AppendedWrites(inbox, parts.unknown(), leaderAcked);
+        unchanged = new UnchangedWrites(parts.context(), parts.storage(), parts.reads(),
+                parts.safeguards(), inbox);
+        replies = new ForwardReplies(parts.context());
+    }
+
+    /// Returns the memory of the writes that this node has executed, and the log has not decided.
+    long executedBytes() {
+        return appended.work() + unchanged.bytes();
+    }
+
+    /// Whether a caller still waits for one of those writes.
+    boolean hasExecutedCallers() {
+        return appended.hasCallers() || unchanged.hasCallers();
+    }
+}
