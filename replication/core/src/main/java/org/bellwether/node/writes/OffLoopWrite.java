@@ -34,7 +34,6 @@ final class OffLoopWrite implements WriteHost {
     private final Layers layers;
     private final LongWork<Done> thread;
     private final TurnBudget budget;
-    private boolean hasStarted;
     private long beganNanos;
     private int slices;
     /// The memory of the command, if the thread has decoded it.
@@ -56,7 +55,6 @@ final class OffLoopWrite implements WriteHost {
     void start(Supplier<OpenEntry> open, CallTable calls, NodeContext context, long nowNanos) {
         var runner = context.programRunner();
         var limits = context.writeLimits();
-        hasStarted = true;
         beganNanos = nowNanos;
         thread.start(() -> {
             try {
@@ -92,10 +90,6 @@ final class OffLoopWrite implements WriteHost {
     private void holdDecoded(long moreBytes) {
         decodedBytes += moreBytes;
         if (!memory.tryHold(decodedBytes)) throw new TurnOverException();
-    }
-
-    boolean hasStarted() {
-        return hasStarted;
     }
 
     /// See [LongWork#runSlice].
