@@ -1,4 +1,33 @@
-/// Calls that wait for data, such as `BLPOP`; see ADR 17.
+/// Calls that wait for data, such as `BLPOP` (ADR 17).
+///
+/// A call that takes elements has a state on two nodes. On the node of its client ([WaitingPops]):
+///
+/// ```
+/// unsent   → entered   the session with the leader has room for the call
+/// unsent   → accepted  the node sees an element for a new call, which accepts in advance
+/// entered  → accepted  the leader offers an element
+/// entered  → unsent    the session ends, as it does when the leader changes
+/// accepted → entered   the leader has taken nothing, and has queued the call again
+/// accepted → unsent    a reply or the log shows that an ended session has taken nothing
+/// accepted → answered  a reply or a receipt has the outcome, or it stays unknown
+/// others   → answered  the call times out, is refused, or is ended by its caller
+/// ```
+///
+/// Only a call that has accepted an offer can take an element, so all others can safely move to
+/// the next leader. On the leader ([WaitQueues], [QueuedCall.State]):
+///
+/// ```
+/// ARRIVED   → WAITING    the leader puts the call into the queues of its keys
+/// WAITING   → OFFERED    it is the oldest call for an element that is not reserved
+/// WAITING   → SUSPENDED  it would get an offer, but its node lacks the security settings
+/// SUSPENDED → ARRIVED    its node has these settings
+/// OFFERED   → CLAIMED    the call accepts the offer
+/// CLAIMED   → RUNNING    no older offer for the key is open, so the pop becomes a write
+/// CLAIMED   → ARRIVED    the security settings have changed since the offer
+/// RUNNING   → ARRIVED    the pop has taken nothing; the call keeps its place
+/// RUNNING   → removed    the pop has its outcome
+/// others    → removed    the call leaves, or its session is dropped
+/// ```
 @NullMarked
 package org.bellwether.node.waits;
 

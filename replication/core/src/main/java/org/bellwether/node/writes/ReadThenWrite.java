@@ -25,9 +25,10 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
 
-/// A write that returns the key's value, such as `GETDEL`. The state machine refuses it if that value is long, because every
-/// node would have to assemble it on its loop. This node then reads the value, and writes on the condition that the key is
-/// unchanged; otherwise it reads again.
+/// Completes a write that returns the key's value, such as `GETDEL`, if that value is large. The
+/// state machine refuses such a write under all rules, because the client's node must first reserve
+/// memory for the value. That node then reads the value, and writes on the condition that the key
+/// is unchanged; otherwise it reads again.
 final class ReadThenWrite implements PatientCaller {
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
             "the long value could not be read and changed in time");
