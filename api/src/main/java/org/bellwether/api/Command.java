@@ -88,7 +88,7 @@ public sealed interface Command extends StoreRequest
 
         @Override
         public Result result(@Nullable Versioned before) {
-            return givesBack ? new Result.Before(before) : new Result.Written(before == null);
+            return givesBack ? new Result.Before(before) : Result.Written.of(before == null);
         }
 
         @Override
@@ -126,7 +126,7 @@ public sealed interface Command extends StoreRequest
 
         @Override
         public Result result(@Nullable Versioned before) {
-            return givesBack ? new Result.Before(before) : new Result.Deleted(before != null);
+            return givesBack ? new Result.Before(before) : Result.Deleted.of(before != null);
         }
 
         @Override
@@ -145,19 +145,20 @@ public sealed interface Command extends StoreRequest
     /// previous values.
     record Batch(List<Single> commands) implements Plain {
         public Batch {
-            commands = List.copyOf(commands);
+            commands = LazyList.keepOrCopy(commands);
         }
 
         @Override
         public List<Bytes> keys() {
-            var keys = new ArrayList<Bytes>(commands.size());
-            for (var command : commands)
-                keys.add(command.key());
-            return keys;
+            return LazyList.of(commands.size(), i -> commands.get(i).key());
         }
 
         @Override
         public long bytes() {
+            return commands instanceof LazyList<?> it ? it.bytes(this::countBytes) : countBytes();
+        }
+
+        private long countBytes() {
             long bytes = 0;
             for (var command : commands)
                 bytes += command.bytes();

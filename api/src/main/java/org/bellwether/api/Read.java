@@ -37,7 +37,7 @@ public sealed interface Read extends StoreRequest
     /// read is refused if the values exceed [Limits#ANSWER_BYTES_MAX] together. A collection counts as absent.
     record GetMany(List<Bytes> keys) implements Plain {
         public GetMany {
-            keys = List.copyOf(keys);
+            keys = LazyList.keepOrCopy(keys);
         }
 
         @Override
@@ -59,7 +59,7 @@ public sealed interface Read extends StoreRequest
     /// Counts how many of these keys exist; a key that is named twice counts twice. The response is [Result.Amount].
     record Count(List<Bytes> keys) implements Plain {
         public Count {
-            keys = List.copyOf(keys);
+            keys = LazyList.keepOrCopy(keys);
         }
 
         @Override

@@ -24,12 +24,28 @@ public sealed interface Result {
     /// The result of a put.
     ///
     /// @param created whether the key was absent before
-    record Written(boolean created) implements Result {}
+    record Written(boolean created) implements Result {
+        private static final Written CREATED = new Written(true);
+        private static final Written REPLACED = new Written(false);
+
+        /// Returns a shared instance, so that a batch needs no object for each result.
+        public static Written of(boolean created) {
+            return created ? CREATED : REPLACED;
+        }
+    }
 
     /// The result of a delete.
     ///
     /// @param existed whether the key existed before
-    record Deleted(boolean existed) implements Result {}
+    record Deleted(boolean existed) implements Result {
+        private static final Deleted EXISTED = new Deleted(true);
+        private static final Deleted ABSENT = new Deleted(false);
+
+        /// Returns a shared instance, so that a batch needs no object for each result.
+        public static Deleted of(boolean existed) {
+            return existed ? EXISTED : ABSENT;
+        }
+    }
 
     /// The result of a write with [Ack#ALL].
     ///

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record StoreCall(RedisSignature signature, List<Bytes> arguments, boolean isResp3) {
     /// @throws IllegalArgumentException if the command does not take this number of arguments
     public StoreCall {
-        arguments = List.copyOf(arguments);
+        arguments = LazyList.keepOrCopy(arguments);
         int arity = signature.arity();
         if (arity > 0 ? arguments.size() + 1 != arity : arguments.size() + 1 < -arity) {
             throw new IllegalArgumentException(
@@ -37,9 +37,13 @@ public record StoreCall(RedisSignature signature, List<Bytes> arguments, boolean
         return signature.firstVersion(arguments);
     }
 
+    long bytes() {
+        return arguments instanceof LazyList<?> it ? it.bytes(this::countBytes) : countBytes();
+    }
+
     /// Uses indexes, like [#check]: the JIT compiler does not inline the iterator that all immutable
     /// lists share, and each command of a script passes here.
-    long bytes() {
+    private long countBytes() {
         long bytes = 0;
         for (int i = 0; i < arguments.size(); i++)
             bytes += Integer.BYTES + arguments.get(i).length();

@@ -6,10 +6,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.LazyList;
+import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Revision;
 
@@ -17,15 +20,19 @@ import org.bellwether.api.Revision;
 /// length is checked against the remaining bytes before memory is allocated.
 public final class FieldReader {
     private final ByteBuffer in;
+    private final boolean mayKeepInput;
     private IntConsumer beforeList = _ -> {};
 
+    /// @param in must not change afterwards, because a [#lazyList] keeps it
     public FieldReader(byte[] in) {
-        this(ByteBuffer.wrap(in));
+        this.in = ByteBuffer.wrap(in);
+        this.mayKeepInput = true;
     }
 
     /// @param in big-endian; read from its position to its limit
     public FieldReader(ByteBuffer in) {
         this.in = in;
+        this.mayKeepInput = false;
     }
 
     /// @param listener gets the length of each list before its elements are read, and may throw
@@ -85,6 +92,23 @@ public final class FieldReader {
         for (int i = 0; i < count; i++)
             all.add(read.get());
         return all;
+    }
+
+    /// Like [#list], but very many elements are only checked, and stay encoded in a [LazyList].
+    /// A reader of a buffer decodes them all, because the caller may reuse the buffer.
+    public <T> List<T> lazyList(int bytesEach, String what, Function<FieldReader, T> read) {
+        if (!mayKeepInput || need(Integer.BYTES).getInt(in.position()) <= Limits.RESP_ARGUMENTS_MAX)
+            return list(bytesEach, what, () -> read.apply(this));
+        int count = count(bytesEach, what);
+        beforeList.accept(count);
+        var offsets = new int[count];
+        for (int i = 0; i < count; i++) {
+            offsets[i] = in.position();
+            var _ = read.apply(this);
+        }
+        int end = in.position();
+        return LazyList.of(count,
+                i -> read.apply(new FieldReader(in.slice(offsets[i], end - offsets[i]))));
     }
 
     public Bytes bytes() {

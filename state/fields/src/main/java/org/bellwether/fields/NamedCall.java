@@ -27,7 +27,8 @@ public record NamedCall(String name, boolean isResp3, List<Bytes> arguments, @Nu
         int flags = in.u8();
         if (flags > (RESP3 | HAS_POP_ID))
             throw new IllegalArgumentException("a call has the flags " + flags);
-        return new NamedCall(name, (flags & RESP3) != 0, in.list(4, "arguments", in::bytes),
+        return new NamedCall(name, (flags & RESP3) != 0,
+                in.lazyList(4, "arguments", FieldReader::bytes),
                 (flags & HAS_POP_ID) == 0 ? null : PopId.read(in));
     }
 

@@ -238,8 +238,8 @@ public final class OutcomeFields {
     private static Result readResult(FieldReader in, Inside inside) {
         int type = in.u8();
         return switch (type) {
-            case WRITTEN -> new Result.Written(in.bool());
-            case DELETED -> new Result.Deleted(in.bool());
+            case WRITTEN -> Result.Written.of(in.bool());
+            case DELETED -> Result.Deleted.of(in.bool());
             case BATCH -> {
                 if (inside == Inside.BATCH)
                     throw new IllegalArgumentException("a batch within a batch");

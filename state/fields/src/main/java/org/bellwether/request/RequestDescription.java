@@ -2,6 +2,7 @@ package org.bellwether.request;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.bellwether.api.Adopt;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeepHistory;
@@ -25,14 +26,19 @@ import org.bellwether.api.Upload;
 public record RequestDescription(StoreRequest request, List<RequestPart> parts) {
     public static RequestDescription of(StoreRequest request) {
         var parts = new ArrayList<RequestPart>(1);
-        add(0, request, parts);
+        forEachPart(request, parts::add);
         return new RequestDescription(request, parts);
     }
 
-    private static void add(int database, StoreRequest request, List<RequestPart> parts) {
+    /// Visits the parts in their order, and keeps none of them in memory.
+    public static void forEachPart(StoreRequest request, Consumer<RequestPart> visitor) {
+        add(0, request, visitor);
+    }
+
+    private static void add(int database, StoreRequest request, Consumer<RequestPart> parts) {
         switch (request) {
             case Command.Single _, Command.AnyCall _, Command.Edit _, Command.Expire _ ->
-                parts.add(new RequestPart(database, request));
+                parts.accept(new RequestPart(database, request));
             case Command.InDatabase(int other, var command) -> add(other, command, parts);
             case Read.InDatabase(int other, var read) -> add(other, read, parts);
             case Command.Batch(var commands) -> {
@@ -46,17 +52,17 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
                     add(database, step, parts);
             }
             case NoteEdit edit -> {
-                parts.add(new RequestPart(database, edit));
+                parts.accept(new RequestPart(database, edit));
                 for (var step : edit.steps())
                     add(database, step, parts);
             }
             case Once(var _, var command) -> add(database, command, parts);
             case Txn _, LeaseEdit _, KeepHistory _, Adopt _ ->
-                parts.add(new RequestPart(database, request));
-            case Upload.Finish finish -> parts.add(new RequestPart(finish.database(), finish));
+                parts.accept(new RequestPart(database, request));
+            case Upload.Finish finish -> parts.accept(new RequestPart(finish.database(), finish));
             case Read.ScanDatabase(int other, var scan) -> add(other, scan, parts);
             case Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Command.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, Read _ ->
-                parts.add(new RequestPart(database, request));
+                parts.accept(new RequestPart(database, request));
         }
     }
 

@@ -428,7 +428,7 @@ public final class CommandCodec {
         return switch (code) {
             case CALL -> new Command.DefinedCall(calls.resolve(NamedCall.read(from)));
             case BATCH ->
-                new Command.Batch(from.list(1, "commands", () -> readSingle(from.u8(), from)));
+                new Command.Batch(from.lazyList(1, "commands", in -> readSingle(in.u8(), in)));
             case EDIT -> {
                 var condition = readCondition(from);
                 yield new Command.Edit(from.bytes(), readAmendment(from), condition);

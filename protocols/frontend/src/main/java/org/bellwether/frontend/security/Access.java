@@ -145,11 +145,11 @@ public final class Access {
     /// Returns null if the client may do this. Each part of the request is checked.
     public Refusal.@Nullable Forbidden check(StoreRequest request) {
         if (isAdmin) return null;
-        for (var part : RequestDescription.of(request).parts()) {
-            var refusal = check(part);
-            if (refusal != null) return refusal;
-        }
-        return null;
+        var first = new Refusal.@Nullable Forbidden[1];
+        RequestDescription.forEachPart(request, part -> {
+            if (first[0] == null) first[0] = check(part);
+        });
+        return first[0];
     }
 
     /// A program uses no key by itself; its runner checks each step. As in Redis, scripts are

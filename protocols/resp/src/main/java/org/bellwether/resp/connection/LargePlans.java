@@ -1,7 +1,7 @@
 package org.bellwether.resp.connection;
 
-import java.util.concurrent.Future;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -11,8 +11,8 @@ import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.command.PlanContext;
 import org.bellwether.redis.toolkit.CommandError;
 
-/// Plans writes with very many arguments on another thread. For a million keys that takes some tenths
-/// of a second, in which the event loop would send no heartbeat.
+/// Plans and measures writes with very many arguments on another thread. For a million keys, that
+/// would hold the event loop for a tenth of a second.
 final class LargePlans {
     /// Its queue is bounded by the memory for clients, which holds the arguments.
     private static final Executor PLANNING = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
@@ -37,7 +37,12 @@ final class LargePlans {
                 session.randomSeed(), session.isResp3(), session.isOnClusterPort(),
                 session.allowsFlush());
         var arguments = request.arguments();
-        var plan = new FutureTask<>(() -> planner.planInDatabase(context, arguments));
+        var plan = new FutureTask<>(() -> {
+            var planned = planner.planInDatabase(context, arguments);
+            // The command remembers its size, which the event loop needs next.
+            var _ = planned.step().bytes();
+            return planned;
+        });
         session.connection().writes().hold();
         PLANNING.execute(() -> {
             plan.run();

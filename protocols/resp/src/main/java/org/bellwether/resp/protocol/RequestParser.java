@@ -56,6 +56,8 @@ public final class RequestParser {
     private int headerBytes;
 
     private byte[][] arguments = NO_ARGUMENTS;
+    /// All arguments of a request that has very many; [#arguments] then has only the names.
+    private @Nullable PackedArguments packed;
     /// Zero between requests.
     private int argumentsAnnounced;
     private int argumentsComplete;
@@ -125,7 +127,8 @@ public final class RequestParser {
 
     /// Memory of a request that has arrived in part, in bytes, without array headers.
     public int heldBytes() {
-        int held = argument.length + line.length + arguments.length * Long.BYTES;
+        int slots = packed == null ? arguments.length : packed.count();
+        int held = argument.length + line.length + slots * Long.BYTES;
         if (arguments.length == 0) return held;
         if (!skips) return held + (int) bytesAnnounced - Math.max(0, length);
         for (byte[] name : arguments)
@@ -229,9 +232,11 @@ public final class RequestParser {
                 if (at == end) break;
             }
             if (bytes[at++] != '\n') return fail(NO_LINE_END);
-            if (argumentsComplete == all.length)
-                all = Arrays.copyOf(all, Math.min(argumentsAnnounced, 2 * all.length));
-            all[argumentsComplete++] = part;
+            if (argumentsComplete < all.length)
+                all[argumentsComplete] = part;
+            else
+                all = addToFull(all, part);
+            argumentsComplete++;
             part = EMPTY;
             length = -1;
             if (argumentsComplete == argumentsAnnounced) {
@@ -243,6 +248,18 @@ public final class RequestParser {
         arguments = all;
         argument = part;
         return null;
+    }
+
+    /// Adds an argument for which the array has no room, and returns the array to continue with.
+    private byte[][] addToFull(byte[][] all, byte[] next) {
+        if (argumentsComplete < Limits.RESP_ARGUMENTS_MAX) {
+            var larger = Arrays.copyOf(all, Math.min(argumentsAnnounced, 2 * all.length));
+            larger[argumentsComplete] = next;
+            return larger;
+        }
+        if (packed == null) packed = new PackedArguments(all);
+        packed.add(next);
+        return all.length > NAMES ? Arrays.copyOf(all, NAMES) : all;
     }
 
     private @Nullable ParseResult beginArgument(byte[] bytes, byte[][] all) {
@@ -289,6 +306,7 @@ public final class RequestParser {
     /// Drops the arguments that have arrived, except the command's name, and skips the others.
     private @Nullable ParseResult skip(byte[] bytes, byte[][] all) {
         arguments = Arrays.copyOf(all, Math.min(argumentsComplete, NAMES));
+        packed = null;
         return skip(bytes);
     }
 
@@ -375,7 +393,8 @@ public final class RequestParser {
     }
 
     private ParseResult request(byte[][] array) {
-        var request = Arguments.of(array);
+        var request = packed == null ? Arguments.of(array) : packed;
+        packed = null;
         if (request.is(0, "post") || request.is(0, "host:")) {
             return stop(new ParseResult.CrossProtocol(new String(array[0], ISO_8859_1)));
         }
@@ -397,6 +416,7 @@ public final class RequestParser {
         at = end;
         argumentsComplete = 0;
         arguments = NO_ARGUMENTS;
+        packed = null;
         line = EMPTY;
         return error;
     }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,26 @@ class RequestParserTest {
                 Conversation.of("*2\r\n$4\r\nECHO\r\n$5\r\n\r\n\0*$\r\n"));
         var arguments = "*40\r\n" + "$1\r\na\r\n".repeat(40);
         assertEquals(List.of("a" + "|a".repeat(39)), Conversation.of(arguments));
+    }
+
+    @Test
+    void veryManyArgumentsArePacked_andLeaveNothingForTheNextRequest() {
+        var sent = IntStream.range(0, 70_000)
+                .mapToObj(i -> Integer.toString(i).repeat(i == 5_000 ? 50_000 : i % 3)).toList();
+        var request = new StringBuilder("*70001\r\n$3\r\nDEL\r\n");
+        sent.forEach(each -> request.append("$" + each.length() + "\r\n" + each + "\r\n"));
+        var input = ByteBuffer.wrap(Bytes.utf8((request + PING).repeat(2)).array());
+        var parser = new RequestParser(RequestLimits.of(Limits.DEFAULT));
+
+        parser.setLargeRequests(new LargeRequests(100_000, 1 << 24, _ -> true));
+        var parsed = ((ParseResult.Request) parser.next(input)).arguments();
+        assertTrue(parsed instanceof PackedArguments);
+        assertEquals(sent, parsed.allBytes().stream().map(Bytes::toUtf8).toList());
+        assertEquals(1, ((ParseResult.Request) parser.next(input)).arguments().count());
+
+        parser.setLargeRequests(new LargeRequests(100_000, parsed.totalBytes() - 1, _ -> true));
+        assertEquals("DEL", ((ParseResult.TooLarge) parser.next(input)).names().text(0));
+        assertEquals(1, ((ParseResult.Request) parser.next(input)).arguments().count());
     }
 
     @Test

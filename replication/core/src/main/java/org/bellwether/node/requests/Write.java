@@ -93,12 +93,12 @@ public final class Write {
     }
 
     private static void requireKnownCalls(Command command, CallTable table) {
-        // The most frequent writes have no call, and save the list of parts.
+        // The most frequent writes have no call, and save the pass over their parts.
         if (command instanceof Command.Single || command instanceof Command.Batch) return;
-        for (var part : RequestDescription.of(command).parts()) {
+        RequestDescription.forEachPart(command, part -> {
             var call = part.call();
             if (call != null) table.definitionOf(call);
-        }
+        });
     }
 
     public Command decode(CallTable table) {

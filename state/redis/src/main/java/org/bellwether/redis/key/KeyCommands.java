@@ -14,9 +14,9 @@ import static org.bellwether.redis.command.KeyFlag.RO;
 import static org.bellwether.redis.command.KeyFlag.RW;
 import static org.bellwether.redis.command.KeyFlag.UPDATE;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Command;
+import org.bellwether.api.LazyList;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
@@ -92,10 +92,8 @@ public final class KeyCommands {
     private static CommandPlan del(PlanContext context, Arguments arguments) {
         if (arguments.count() == 2)
             return new CommandPlan(new Command.Delete(arguments.bytes(1)), DELETED);
-        var deletes = new ArrayList<Command.Single>(arguments.count() - 1);
-        for (int i = 1; i < arguments.count(); i++)
-            deletes.add(new Command.Delete(arguments.bytes(i)));
-        return new CommandPlan(new Command.Batch(deletes), DELETED);
+        return new CommandPlan(new Command.Batch(LazyList.of(arguments.count() - 1,
+                i -> new Command.Delete(arguments.bytes(i + 1)))), DELETED);
     }
 
     /// A key that is given twice counts twice.

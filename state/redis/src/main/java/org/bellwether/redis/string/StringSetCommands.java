@@ -13,7 +13,6 @@ import static org.bellwether.redis.command.KeyFlag.RW;
 import static org.bellwether.redis.command.KeyFlag.UPDATE;
 import static org.bellwether.redis.command.KeyFlag.VARIABLE_FLAGS;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
@@ -21,6 +20,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyUse;
+import org.bellwether.api.LazyList;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
@@ -240,19 +240,18 @@ public final class StringSetCommands {
             }
         }
         var expiry = Objects.requireNonNullElse(choice.expiry("msetex"), Expiry.NEVER);
-        var puts = new ArrayList<Command.Single>((int) keys);
-        for (int i = 2; i < end; i += 2)
-            puts.add(new Command.Put(arguments.bytes(i), arguments.bytes(i + 1), condition, expiry,
-                    false));
-        return new CommandPlan(new Command.Batch(puts), ReplyFormats.DONE);
+        return new CommandPlan(puts(arguments.allBytes().subList(1, end - 1), condition, expiry),
+                ReplyFormats.DONE);
     }
 
     private static Command.Batch puts(Arguments arguments, Condition condition, String command) {
         if (arguments.count() % 2 == 0) throw CommandError.wrongNumber(command);
-        var puts = new ArrayList<Command.Single>(arguments.count() / 2);
-        for (int i = 1; i < arguments.count(); i += 2)
-            puts.add(new Command.Put(arguments.bytes(i), arguments.bytes(i + 1), condition));
-        return new Command.Batch(puts);
+        return puts(arguments.allBytes(), condition, Expiry.NEVER);
+    }
+
+    private static Command.Batch puts(List<Bytes> pairs, Condition condition, Expiry expiry) {
+        return new Command.Batch(LazyList.of(pairs.size() / 2, i -> new Command.Put(
+                pairs.get(2 * i), pairs.get(2 * i + 1), condition, expiry, false)));
     }
 
     // Deletes.
