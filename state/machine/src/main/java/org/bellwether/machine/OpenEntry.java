@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// mutations before that write, as a replica does. That needs no undo log, and covers revisions, IDs
 /// of blocks and events too. The entry takes no more writes then, so each is replayed once at most.
 public final class OpenEntry {
-    /// The loop commits a layer of so many rows in some milliseconds.
+    /// The loop commits a layer of so many rows in some milliseconds. [Layers] compares changes by
+    /// identity, so a layer must also be too small to have packed rows.
     private static final int LAYER_ROWS_MAX = 32 * 1024;
 
     private final RunningEntry.Start start;

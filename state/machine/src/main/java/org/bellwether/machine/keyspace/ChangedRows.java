@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -35,12 +36,16 @@ final class ChangedRows {
     private static final int KEEPING_ROWS_MAX = 1024;
     /// Memory of a changed row beside its bytes.
     private static final int ROW_OBJECT_BYTES = 256;
+    /// After so many rows, the entry packs further small keys.
+    private static final int UNPACKED_ROWS_MAX = 32 * 1024;
     private static final int RECENT_BLOCKS = 256;
     private static final @Nullable Row[] NO_BLOCKS = {};
 
     private final RowReader storage;
     /// In the order of their first change.
     private final Map<Bytes, Row> rows;
+    /// The changed rows that are not in [#rows]; null unless the entry is large.
+    private @Nullable PackedChanges packed;
     /// The row that was read last, because a command reads the same row several times.
     private @Nullable Row lastRow;
     /// By the lowest bits of their IDs. The commands of an entry pass through the same upper blocks
@@ -79,6 +84,8 @@ final class ChangedRows {
         /// The number of resets when this row was added to the changed blocks.
         int countedAt = -1;
         boolean isChanged;
+        /// Whether this object is only a copy of a packed change.
+        boolean isPacked;
         /// Only for a recent block.
         long blockId;
 
@@ -86,6 +93,18 @@ final class ChangedRows {
             this.key = key;
             this.before = before;
             this.now = before;
+        }
+
+        Row(Change packed) {
+            this(packed.key(), packed.before());
+            this.now = packed.value();
+            this.omittedBytes = packed.omittedBytes();
+            this.isChanged = true;
+            this.isPacked = true;
+        }
+
+        Change toChange() {
+            return new Change(key, before, now, omittedBytes);
         }
     }
 
@@ -107,6 +126,8 @@ final class ChangedRows {
         var last = lastRow;
         if (last != null && last.key.equals(key)) return last;
         var row = rows.get(key);
+        var change = row != null || packed == null ? null : packed.find(key);
+        if (change != null) row = new Row(change);
         if (row == null) {
             row = new Row(key, cleared ? null : storage.get(key));
             if (row.before != null) touchedBytes += row.before.value().length();
@@ -126,7 +147,22 @@ final class ChangedRows {
 
     /// @param after null to delete the row
     void put(Bytes key, @Nullable Versioned after) {
-        put(row(key), after);
+        var row = row(key);
+        boolean isFirstChange = !row.isChanged;
+        put(row, after);
+        // A row that changes again stays an object, or each change would leave a record behind.
+        if (isFirstChange && rows.size() > UNPACKED_ROWS_MAX) pack(row);
+    }
+
+    /// Packs only keys, because [#recentBlocks] and [#addOwn] reach other rows without a lookup.
+    private void pack(Row row) {
+        var content = row.now == null ? row.before : row.now;
+        var change = row.toChange();
+        if (content == null || content.version() == OWN_ROW || !PackedChanges.fits(change)) return;
+        if (packed == null) packed = new PackedChanges();
+        packed.add(change);
+        rows.remove(row.key);
+        row.isPacked = true;
     }
 
     private void put(Row row, @Nullable Versioned after) {
@@ -140,19 +176,22 @@ final class ChangedRows {
         if (after != null) touchedBytes += after.value().length();
         writes++;
         boolean isNew = !row.isChanged;
-        if (isNew) rows.put(key, row);
+        if (row.isPacked) Objects.requireNonNull(packed).remove(key);
+        if (isNew || row.isPacked) rows.put(key, row);
+        row.isPacked = false;
         row.isChanged = true;
         changedBytes += length(after) + (isNew ? key.length() : -length(row.now));
         heapBytes += HeapSizes.ofArray(length(after))
                 + (isNew ? key.length() : -HeapSizes.ofArray(length(row.now)));
         row.now = after;
         if (sorted != null) sorted.put(row.key, after);
-        if (rows.size() > rowsMax)
-            throw new WorkLimitException("write", rows.size(), rowsMax, "changed keys and blocks");
+        if (changedRows() > rowsMax)
+            throw new WorkLimitException("write", changedRows(), rowsMax,
+                    "changed keys and blocks");
         if (changedBytes > changedBytesMax)
             throw new WorkLimitException("write", changedBytes, changedBytesMax, "changed bytes");
         var before = row.before;
-        int keptBytesMax = rows.size() > KEEPING_ROWS_MAX ? 0 : KEPT_BYTES_MAX;
+        int keptBytesMax = changedRows() > KEEPING_ROWS_MAX ? 0 : KEPT_BYTES_MAX;
         if (before == null || before.value().length() <= keptBytesMax) return;
         // RowTotals reads the length of an upload from its row, which is no larger than a block.
         if (RowKeys.isUpload(key)) return;
@@ -177,11 +216,11 @@ final class ChangedRows {
     }
 
     int changedRows() {
-        return rows.size();
+        return rows.size() + (packed == null ? 0 : packed.size());
     }
 
     long heapBytes() {
-        return heapBytes + (long) ROW_OBJECT_BYTES * rows.size();
+        return heapBytes + (long) ROW_OBJECT_BYTES * changedRows();
     }
 
     long changedBytes() {
@@ -194,8 +233,8 @@ final class ChangedRows {
     View over(View below, CommitMetadata metadata) {
         if (sorted == null) {
             sorted = new TreeMap<>();
-            for (var row : rows.values())
-                sorted.put(row.key, row.now);
+            for (var change : changes())
+                sorted.put(change.key(), change.value());
         }
         return new OverlayView(cleared ? null : below, sorted, metadata);
     }
@@ -297,6 +336,7 @@ final class ChangedRows {
         cleared = true;
         sum = new TableChecksum.Sum();
         rows.clear();
+        packed = null;
         lastRow = null;
         recentBlocks = NO_BLOCKS;
         count = 0;
@@ -313,15 +353,22 @@ final class ChangedRows {
             put(RowKeys.CATALOG, ownRow(Bytes.EMPTY, Versioned.NEVER));
             put(RowKeys.CATALOG, ownRow(catalog.encode(), Versioned.NEVER));
         }
-        var all = new ArrayList<Change>(rows.size());
+        var all = changes();
         var growth = new RowTotals();
-        for (var row : rows.values()) {
-            all.add(new Change(row.key, row.before, row.now, row.omittedBytes));
-            growth.add(all.getLast());
-            // Only now, because an entry may change a long value many times.
-            if (row.before != null && row.omittedBytes == 0) sum.remove(row.key, row.before);
-            if (row.now != null) sum.add(row.key, row.now);
+        for (var change : all) {
+            growth.add(change);
+            // Only now, because an entry may change a large value many times.
+            if (change.before() != null && change.omittedBytes() == 0)
+                sum.remove(change.key(), change.before());
+            if (change.value() != null) sum.add(change.key(), change.value());
         }
         return new RowChanges(all, metadata.withChecksum(sum.checksum()), cleared, growth);
+    }
+
+    private List<Change> changes() {
+        var unpacked = new ArrayList<Change>(rows.size());
+        for (var row : rows.values())
+            unpacked.add(row.toChange());
+        return packed == null ? unpacked : packed.after(unpacked);
     }
 }
