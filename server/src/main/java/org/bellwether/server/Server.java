@@ -35,7 +35,7 @@ import org.bellwether.frontend.AnnouncedPorts;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientDescriptors;
 import org.bellwether.frontend.connections.RefusedWrites;
-import org.bellwether.frontend.connections.SharedMemory;
+import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.Authority;
@@ -170,7 +170,7 @@ public final class Server implements AutoCloseable {
             frontEnds.add(port.protocol(), port.address(), port.factory().apply(host));
         var ports = frontEnds.ports();
         var descriptors = ClientDescriptors.ofProcess();
-        var memory = SharedMemory.of(node.memory());
+        var memory = new ClientMemory(node.memory());
         ports.values().forEach(port -> port.share(descriptors, memory));
         node.waitForClientsIf(memory::areClientsBehind);
         this.metrics = new Metrics(node, loop, BuildVersion.number(), ports,

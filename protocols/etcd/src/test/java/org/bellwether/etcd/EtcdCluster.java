@@ -15,7 +15,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientDescriptors;
-import org.bellwether.frontend.connections.SharedMemory;
+import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.tls.NodeTls;
@@ -54,7 +54,7 @@ public final class EtcdCluster implements AutoCloseable {
             var port = EtcdPort.at(anyPort, null, List.of()).factory().apply(new FrontEnd.Host(
                     node.node.store(), loop, security, new NodeTls(node.self.id(), List.of())));
             port.clientPort().share(ClientDescriptors.ofProcess(),
-                    new SharedMemory(clientBytesMax));
+                    new ClientMemory(clientBytesMax, List.of()));
             ports.add(port);
             gateways.put(node, new Gateway(port.bind(anyPort, loops.openSockets(0))));
         }

@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.frontend.connections.LongValueQuota;
-import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.frontend.connections.LargeRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the body of a request. Its memory grows with the bytes that arrived, not with the
@@ -16,16 +16,16 @@ final class BodyBuffer {
     private static final byte[] NOTHING = new byte[0];
 
     private final int shortBytesMax;
-    private final LongValueQuota longValues;
+    private final Supplier<LargeRequest> newRequest;
     private byte[] bytes = NOTHING;
     private int length;
     /// The size that the body has at most if it is a long value; otherwise 0.
     private int longBytes;
-    private @Nullable Reservation reservation;
+    private @Nullable LargeRequest large;
 
-    BodyBuffer(Limits limits, LongValueQuota longValues) {
+    BodyBuffer(Limits limits, Supplier<LargeRequest> newRequest) {
         this.shortBytesMax = limits.valueBytesMax();
-        this.longValues = longValues;
+        this.newRequest = newRequest;
     }
 
     int length() {
@@ -58,24 +58,24 @@ final class BodyBuffer {
     ///
     /// @param isNext whether all earlier requests are answered. They may need such memory themselves
     boolean awaitsMemory(boolean isNext, Runnable reserved) {
-        if (reservation == null && isNext) reservation = longValues.newReservation();
-        return reservation == null || !reservation.reserve(longBytes, reserved);
+        if (large == null && isNext) large = newRequest.get();
+        return large == null || !large.reserve(longBytes, reserved);
     }
 
     /// Returns the request with its whole body, and clears the buffer.
     HttpCall take(HttpRequest head) {
         var call = new HttpCall(head,
                 Bytes.wrap(length == bytes.length ? bytes : Arrays.copyOf(bytes, length)), null);
-        if (reservation != null) reservation.shrinkTo(length);
-        call.reservation = reservation;
-        reservation = null;
+        if (large != null) large.onReceived(length);
+        call.large = large;
+        large = null;
         clear();
         return call;
     }
 
     void clear() {
-        if (reservation != null) reservation.release();
-        reservation = null;
+        if (large != null) large.release();
+        large = null;
         bytes = NOTHING;
         length = 0;
         longBytes = 0;

@@ -6,8 +6,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.Locale;
 import org.bellwether.api.Bytes;
-import org.bellwether.frontend.connections.LongValueQuota;
-import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.frontend.connections.LargeRequest;
 import org.bellwether.frontend.connections.RequestStatistics;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
@@ -33,9 +32,9 @@ final class HttpCall {
     Reply reply;
     /// Size of the reply's body, until it is written.
     int replyBytes;
-    /// For a long value in the request or in its reply.
+    /// Holds the memory for a large value in the request or in its reply.
     @Nullable
-    Reservation reservation;
+    LargeRequest large;
     /// The connection closes after the reply to an earlier request.
     boolean dropped;
 
@@ -53,12 +52,6 @@ final class HttpCall {
             bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
         }
         return bytes;
-    }
-
-    /// Returns the reservation, and creates it at the first call.
-    Reservation reservationIn(LongValueQuota longValues) {
-        if (reservation == null) reservation = longValues.newReservation();
-        return reservation;
     }
 
     boolean isWrite() {

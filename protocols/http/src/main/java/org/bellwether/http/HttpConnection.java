@@ -26,7 +26,7 @@ import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
-import org.bellwether.frontend.connections.LongValueQuota;
+import org.bellwether.frontend.connections.LargeRequest;
 import org.bellwether.frontend.connections.UnreadReplies;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.ConnectionLogin;
@@ -70,7 +70,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private boolean bodyAwaitsLogin;
     private final ClientQuota quota;
     private final ClientWrites writes;
-    private final LongValueQuota longValues;
     /// Size of the requests that are not answered yet.
     private long requestBytes;
     private final Deque<HttpCall> waiting = new ArrayDeque<>();
@@ -94,8 +93,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         this.login = server.newLogin(from);
         this.quota = new ClientQuota(server.port().memory(), server.unsentBytesMax());
         this.writes = new ClientWrites(server.writes(), this::startLater);
-        this.longValues = new LongValueQuota(server.port().memory(), this);
-        this.body = new BodyBuffer(server.limits(), longValues);
+        this.body = new BodyBuffer(server.limits(), () -> new LargeRequest(this, quota));
         this.responses = new ResponseWriter(server, this::closeGracefully, this::onStreamEnd,
                 this::onBackedUp);
         this.unreadReplies = new UnreadReplies(server.port().memory(), this,
@@ -120,12 +118,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         draining = true;
         quota.close();
         writes.close();
-        longValues.close();
+        quota.onDisconnected();
         body.clear();
-        waiting.forEach(this::releaseLongValue);
+        waiting.forEach(this::releaseAfterReply);
         waiting.clear();
         for (var request : started)
-            if (request.reply != null) releaseLongValue(request);
+            if (request.reply != null) releaseAfterReply(request);
         responses.close();
         // Closes the backups that wait behind the one that is being sent.
         for (var request : started)
@@ -357,7 +355,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         } catch (RuntimeException bug) {
             // The outcome is unknown. The client learns that from a connection that closes without
             // a reply.
-            releaseLongValue(request);
+            releaseAfterReply(request);
             exceptionCaught(context(), bug);
         }
     }
@@ -366,7 +364,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private void logIn(HttpCall request) {
         login.check(request.head, refusal -> {
             if (!channel().isActive()) {
-                releaseLongValue(request);
+                releaseAfterReply(request);
                 return;
             }
             if (refusal == null) {
@@ -394,7 +392,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             server.port().refusedWrites().add(reply.excess.toString());
         if (reply.status.equals(HttpResponseStatus.INSUFFICIENT_STORAGE))
             server.port().refusedWrites().addWithoutSpace();
-        if (request.dropped || !channel().isActive()) releaseLongValue(request);
+        if (request.dropped || !channel().isActive()) releaseAfterReply(request);
         if (request.dropped) return;
         if (request.endsAtClose(request.reply)) closeAfter(request);
         var ctx = context();
@@ -421,7 +419,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private void drop(HttpCall request) {
         request.dropped = true;
-        releaseLongValue(request);
+        releaseAfterReply(request);
         requestBytes -= request.bytes;
         quota.replyWritten(request.replyBytes);
         if (request.reply != null && request.reply.stream != null) request.reply.stream.close();
@@ -438,12 +436,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private ReplyMemory memoryFor(HttpCall request) {
-        return new ReplyMemory(server.port().memory(), this,
-                () -> request.reservationIn(longValues));
+        return new ReplyMemory(server.port().memory(), this, () -> {
+            if (request.large == null) request.large = new LargeRequest(this, quota);
+            return request.large;
+        });
     }
 
-    private void releaseLongValue(HttpCall request) {
-        if (request.reservation != null) longValues.releaseAfterReply(request.reservation);
+    private void releaseAfterReply(HttpCall request) {
+        if (request.large != null) request.large.releaseAfterReply();
     }
 
     private void sendReady(ChannelHandlerContext ctx) {
@@ -453,10 +453,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             started.removeFirst();
             requestBytes -= first.bytes;
             quota.replyWritten(first.replyBytes);
-            releaseLongValue(first);
+            releaseAfterReply(first);
             responses.write(ctx, first, first.reply, draining && !isBusy());
         }
-        longValues.onRepliesWritten();
+        quota.onRepliesWritten(ctx.channel());
         sendPendingContinue();
         recount();
     }

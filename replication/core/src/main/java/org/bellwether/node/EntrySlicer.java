@@ -8,7 +8,7 @@ import org.bellwether.machine.RunningEntry;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.memory.MemoryAccount;
-import org.bellwether.memory.MemoryClaim;
+import org.bellwether.memory.Reservation;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
@@ -29,7 +29,8 @@ final class EntrySlicer {
     private final Machine machine;
     private final Slicing slicing;
     private final MemoryAccount memory;
-    private @Nullable MemoryClaim claim;
+    /// The memory of the entry on the thread. [#cancel] releases it, also before each commit.
+    private @Nullable Reservation reservation;
     private @Nullable Position begun;
     private @Nullable RunningEntry paused;
     private @Nullable RunningEntry prepared;
@@ -107,10 +108,10 @@ final class EntrySlicer {
 
     private LongWork<RunningEntry> start(Entry entry) {
         var thread = new LongWork<RunningEntry>(state.storage(), slicing);
-        var held = new MemoryClaim(memory);
-        claim = held;
+        var held = memory.newReservation();
+        reservation = held;
         var budget = thread.budget().withMemory(bytes -> {
-            held.hold(bytes);
+            held.resize(bytes);
             return true;
         });
         var begun = machine.begin(entry.index(), entry.payload(), thread, budget);
@@ -126,8 +127,8 @@ final class EntrySlicer {
     /// Drops an entry that is not finished.
     void cancel() {
         if (onThread != null) onThread.cancel();
-        if (claim != null) claim.close();
-        claim = null;
+        if (reservation != null) reservation.release();
+        reservation = null;
         onThread = null;
         prepared = null;
         paused = null;

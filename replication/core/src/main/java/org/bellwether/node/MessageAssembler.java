@@ -6,7 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.NodeId;
-import org.bellwether.memory.MemoryGate;
+import org.bellwether.memory.MemoryPool;
+import org.bellwether.memory.Reservation;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.transport.BadFrameException;
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
 /// Offers are accepted in their order, when there is memory. The incomplete messages of all peers,
 /// and the writes from such messages that are not answered yet, are together at most as large as one
 /// write may be. A single message may be larger.
+///
+/// A message holds its reservation until it is decoded or dropped, and a write until its reply.
 final class MessageAssembler {
     private static final Logger log = LoggerFactory.getLogger(MessageAssembler.class);
     /// Bytes that are requested ahead of those that have arrived.
@@ -31,24 +34,27 @@ final class MessageAssembler {
     private final Loop loop;
     private final NodeContext context;
     private final int messageBytesMax;
-    private final MemoryGate gate;
+    private final MemoryPool pool;
     private final BooleanSupplier areClientsBehind;
     /// In the order of the offers.
     private final Map<NodeId, Incoming> incoming = new LinkedHashMap<>();
-    /// The sizes of the assembled forwards that have no reply yet.
-    private final Map<ForwardId, Integer> unanswered = new HashMap<>();
+    /// The memory of the assembled forwards that have no reply yet.
+    private final Map<ForwardId, Reservation> unanswered = new HashMap<>();
 
     private record ForwardId(NodeId origin, long id) {}
 
     private static final class Incoming {
         final PeerMessage.PieceOffer offer;
+        final Reservation memory;
         /// Null until the offer is accepted.
         @Nullable
         ByteBuffer frame;
         long heardNanos;
 
-        Incoming(PeerMessage.PieceOffer offer) {
+        Incoming(PeerMessage.PieceOffer offer, MemoryPool pool) {
             this.offer = offer;
+            this.memory = new Reservation(pool);
+            memory.enqueue(() -> {});
         }
     }
 
@@ -58,18 +64,13 @@ final class MessageAssembler {
             BooleanSupplier areClientsBehind) {
         this.loop = loop;
         this.context = context;
-        this.gate = new MemoryGate(context.memory());
+        this.pool = new MemoryPool(context.memory());
         this.messageBytesMax = messageBytesMax;
         this.areClientsBehind = areClientsBehind;
     }
 
     long heapBytes() {
-        long bytes = 0;
-        for (int each : unanswered.values())
-            bytes += each;
-        for (var message : incoming.values())
-            if (message.frame != null) bytes += (long) COPIES * message.offer.bytes();
-        return bytes;
+        return pool.bytes();
     }
 
     /// Whether this peer has offered a message that is not complete yet.
@@ -78,9 +79,12 @@ final class MessageAssembler {
     }
 
     void received(NodeId from, PeerMessage.PieceOffer offer) {
-        incoming.remove(from);
-        if (offer.bytes() <= 0 || offer.bytes() > messageBytesMax) return;
-        incoming.put(from, new Incoming(offer));
+        // The offer joins the queue before the one that it replaces leaves, so the timeout runs on.
+        boolean isValid = offer.bytes() > 0 && offer.bytes() <= messageBytesMax;
+        var message = isValid ? new Incoming(offer, pool) : null;
+        drop(from);
+        if (message == null) return;
+        incoming.put(from, message);
         acceptOffers();
     }
 
@@ -92,7 +96,7 @@ final class MessageAssembler {
         var frame = message.frame;
         if (frame == null || piece.offset() != frame.position()
                 || piece.content().length > frame.remaining()) {
-            incoming.remove(from);
+            drop(from);
             return null;
         }
         message.heardNanos = loop.nanoTime();
@@ -100,15 +104,17 @@ final class MessageAssembler {
             request(from, message);
             return null;
         }
-        incoming.remove(from);
+        drop(from);
         return decode(from, frame.flip());
     }
 
     private @Nullable PeerMessage decode(NodeId from, ByteBuffer frame) {
         try {
             var message = PeerCodec.decode(frame);
-            if (message instanceof PeerMessage.Forward forward && !forward.commands().isEmpty())
-                unanswered.put(new ForwardId(from, forward.id()), frame.limit());
+            if (message instanceof PeerMessage.Forward forward && !forward.commands().isEmpty()) {
+                unanswered.computeIfAbsent(new ForwardId(from, forward.id()),
+                        _ -> new Reservation(pool)).resize(frame.limit());
+            }
             return message;
         } catch (BadFrameException damaged) {
             log.warn("a message in pieces from node {} is dropped: {}", from, damaged.getMessage());
@@ -118,28 +124,33 @@ final class MessageAssembler {
 
     /// Called for each reply that this node sends. A large write is alone in its forward.
     void replied(NodeId to, PeerMessage.ForwardReply reply) {
-        if (!unanswered.isEmpty()) unanswered.remove(new ForwardId(to, reply.id()));
+        var memory = unanswered.isEmpty() ? null : unanswered.remove(new ForwardId(to, reply.id()));
+        if (memory != null) memory.release();
     }
 
     /// Drops the incomplete message of a peer whose link has closed, or was replaced.
     void linkClosed(NodeId peer) {
-        incoming.remove(peer);
+        drop(peer);
+    }
+
+    private void drop(NodeId peer) {
+        var message = incoming.remove(peer);
+        if (message != null) message.memory.release();
     }
 
     /// Accepts the offers for which there is memory by now.
     void acceptOffers() {
-        if (incoming.isEmpty()) gate.onQueueEmpty();
         if (incoming.isEmpty() || areClientsBehind.getAsBoolean()) return;
         long heldBytes = 0;
-        for (int bytes : unanswered.values())
-            heldBytes += bytes;
+        for (var memory : unanswered.values())
+            heldBytes += memory.bytes();
         for (var entry : incoming.entrySet()) {
             var message = entry.getValue();
             boolean isAlone = heldBytes == 0;
             heldBytes += message.offer.bytes();
             if (message.frame != null) continue;
             if (!isAlone && heldBytes > context.writeLimits().requestBytesMax()) return;
-            if (!gate.admits((long) COPIES * message.offer.bytes(), isAlone, loop.nanoTime()))
+            if (!message.memory.tryTake((long) COPIES * message.offer.bytes(), loop.nanoTime()))
                 return;
             message.frame = ByteBuffer.allocate(message.offer.bytes());
             message.heardNanos = loop.nanoTime();
@@ -149,8 +160,10 @@ final class MessageAssembler {
 
     /// Repeats the requests, which are lost when the link in their direction closes.
     void onHeartbeat(long nowNanos) {
-        incoming.values().removeIf(message -> message.frame != null
-                && nowNanos - message.heardNanos > PeerQueue.SILENCE_MAX.toNanos());
+        new LinkedHashMap<>(incoming).forEach((peer, message) -> {
+            boolean isSilent = nowNanos - message.heardNanos > PeerQueue.SILENCE_MAX.toNanos();
+            if (message.frame != null && isSilent) drop(peer);
+        });
         incoming.forEach(this::request);
     }
 

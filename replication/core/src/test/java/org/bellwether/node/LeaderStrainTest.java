@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +31,7 @@ class LeaderStrainTest {
                 return Optional.of(message);
             };
 
-            leader.loop.execute(() -> new MemoryClaim(leader.node.memory()).hold(32 << 20));
+            leader.loop.execute(() -> leader.node.memory().newReservation().resize(32 << 20));
 
             LocalCluster.await("another leader", () -> {
                 var known = replica.knownLeader();

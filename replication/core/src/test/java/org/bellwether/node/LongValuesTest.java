@@ -24,7 +24,6 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
-import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
@@ -113,8 +112,8 @@ class LongValuesTest {
             replica.store.put(KEY, SHORT).join();
             replica.transport.sendFilter = message -> Optional.of(message)
                     .filter(it -> !(it instanceof PeerMessage.Forward));
-            replica.loop.execute(() -> new MemoryClaim(replica.node.memory())
-                    .hold(replica.node.memory().freeBytes() + (64 << 20)));
+            replica.loop.execute(() -> replica.node.memory().newReservation()
+                    .resize(replica.node.memory().freeBytes() + (64 << 20)));
 
             var outcome = replica.store.write(new Command.Put(KEY, VALUE), TIMEOUT).join();
 

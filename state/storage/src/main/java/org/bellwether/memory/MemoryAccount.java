@@ -1,11 +1,7 @@
 package org.bellwether.memory;
 
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.bellwether.api.Outcome;
@@ -16,25 +12,22 @@ import org.bellwether.api.Outcome;
 /// requests pay nothing. When memory gets short:
 ///
 /// 1. The row cache shrinks.
-/// 2. Large requests wait at a [MemoryGate], before they are received.
-/// 3. Work whose [MemoryClaim] cannot grow is dropped. It waits for memory, and runs once more.
-/// 4. If that fails too, its request is rejected. So are waiting writes whose memory a committed entry needs.
+/// 2. Large requests wait in a [MemoryPool] before they are received.
+/// 3. Work whose [Reservation] cannot grow is dropped. It waits for memory, and runs once more.
+/// 4. If that fails too, its request is rejected. So are waiting writes whose memory a committed
+///    entry needs.
 ///
-/// *Threads.* The event loop; claims also grow on other threads.
+/// *Threads.* The event loop calls all methods. Other threads may read the [#freeBytes].
 public final class MemoryAccount {
-    /// The longest wait for memory, whose holder may itself wait for the waiter.
-    static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
-
     private static final Outcome SHED = new Outcome.Overloaded(Outcome.Busy.FULL,
             "committed writes need the memory of this write");
 
     private final MemoryBudget budget;
     private final List<Gauge> gauges = new ArrayList<>();
     private final List<Runnable> listeners = new ArrayList<>();
-    /// The claims that have failed once, in order. Only the first one reserves memory.
-    final Deque<MemoryClaim> repeating = new ArrayDeque<>();
-    final AtomicLong claimedBytes = new AtomicLong();
-    /// Of all uses except claims and the cache.
+    /// The reservations of the writes, reads and entries that run off the event loop.
+    final MemoryPool work = new MemoryPool(this);
+    /// The sum of all uses except that work and the cache.
     private volatile long measuredBytes;
     long waits;
     long rejections;
@@ -47,6 +40,12 @@ public final class MemoryAccount {
 
     public MemoryBudget budget() {
         return budget;
+    }
+
+    /// Returns an empty reservation for work that runs off the event loop. The caller releases it.
+    public Reservation newReservation() {
+        measure();
+        return new Reservation(work);
     }
 
     /// Adds a part of the node.
@@ -88,7 +87,7 @@ public final class MemoryAccount {
 
     /// Returns the memory that is unused or holds the cache; negative if the node uses too much.
     public long freeBytes() {
-        return budget.sharedBytes() - measuredBytes - claimedBytes.get();
+        return budget.sharedBytes() - measuredBytes - work.bytes();
     }
 
     /// Whether committed writes have taken so much that the heap is in danger.
@@ -98,19 +97,19 @@ public final class MemoryAccount {
 
     /// The reservation of a second try is only a promise, and does not count.
     boolean isExhaustedBy(long moreBytes) {
-        var first = repeating.peekFirst();
-        long free = freeBytes() + (first == null ? 0 : first.bytes());
+        var first = work.queue.firstEntry();
+        long free = freeBytes() + (first == null ? 0 : first.getKey().bytes());
         return moreBytes - free > MemoryBudget.SMALL_WORK_BYTES;
     }
 
-    /// Whether requests hold enough to cause long garbage collections.
+    /// Whether requests hold enough to cause slow garbage collections.
     public boolean holdsLargeRequests() {
         return bytes(MemoryUse.CLIENTS) + bytes(MemoryUse.COMMANDS)
                 + bytes(MemoryUse.TRANSFERS) >= 4 * MemoryBudget.SMALL_WORK_BYTES;
     }
 
     public long bytes(MemoryUse use) {
-        if (use == MemoryUse.COMMANDS) return claimedBytes.get();
+        if (use == MemoryUse.COMMANDS) return work.bytes();
         return gauges.stream().filter(gauge -> gauge.use == use)
                 .mapToLong(gauge -> gauge.bytes.getAsLong()).sum();
     }

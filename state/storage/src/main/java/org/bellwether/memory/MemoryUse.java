@@ -14,7 +14,7 @@ public enum MemoryUse {
     TRANSFERS,
     /// Requests and replies.
     CLIENTS,
-    /// Running commands, scripts, reads and entries: the [MemoryClaim]s.
+    /// The [Reservation]s of running commands, scripts, reads and entries.
     COMMANDS,
     /// Subscriptions, tracked keys, the uses of keys for eviction, and the keys of listed ranges.
     INDEXES,

@@ -17,7 +17,8 @@ class MemoryAccountTest {
     private static final long MIB = 1 << 20;
 
     private final MemoryAccount account = new MemoryAccount(MemoryBudget.of(256 * MIB, 0));
-    private final MemoryGate gate = new MemoryGate(account);
+    private final MemoryPool pool = new MemoryPool(account);
+    private Reservation request = enqueued();
     private long clientBytes;
 
     @BeforeEach
@@ -25,54 +26,79 @@ class MemoryAccountTest {
         account.count(MemoryUse.CLIENTS, () -> clientBytes);
     }
 
-    private MemoryClaim failedOnce(long mib) {
-        var claim = new MemoryClaim(account);
-        assertFalse(claim.tryHold(mib * MIB));
-        assertNull(claim.rejection("write", 0));
-        return claim;
+    private Reservation enqueued() {
+        var reservation = new Reservation(pool);
+        reservation.enqueue(() -> {});
+        return reservation;
+    }
+
+    private boolean takesBesideAnother(long bytes, long nowNanos) {
+        var other = new Reservation(pool);
+        other.resize(1);
+        boolean isTaken = request.tryTake(bytes, nowNanos);
+        other.release();
+        return isTaken;
     }
 
     @Test
-    void aRequestPassesTheGateEvenIfOtherWorkNeverEnds() {
+    void reservationsAreTakenInOrder_andReleasedOnce() {
+        var second = enqueued();
+        assertFalse(second.tryTake(MIB, 0));
+        assertTrue(request.tryTake(2 * MIB, 0) && second.tryTake(MIB, 0));
+        request.release();
+        request.release();
+        assertEquals(MIB, pool.bytes());
+    }
+
+    private Reservation failedOnce(long mib) {
+        var work = account.newReservation();
+        assertFalse(work.tryResize(mib * MIB));
+        assertNull(work.retryOrReject("write", 0));
+        return work;
+    }
+
+    @Test
+    void aRequestGetsItsMemoryEvenIfOtherWorkNeverEnds() {
         clientBytes = 150 * MIB;
-        new MemoryClaim(account).hold(10 * MIB);
-        assertFalse(gate.admits(60 * MIB, true, 0));
-        assertFalse(gate.admits(60 * MIB, true, Duration.ofSeconds(59).toNanos()));
-        assertTrue(gate.admits(60 * MIB, true, Duration.ofSeconds(60).toNanos()));
+        account.newReservation().resize(10 * MIB);
+        assertFalse(request.tryTake(60 * MIB, 0));
+        assertFalse(request.tryTake(60 * MIB, Duration.ofSeconds(59).toNanos()));
+        assertTrue(request.tryTake(60 * MIB, Duration.ofSeconds(60).toNanos()));
     }
 
     @Test
     void aRequestDoesNotInheritTheWaitOfOneThatHasGone() {
         clientBytes = 190 * MIB;
-        assertFalse(gate.admits(32 * MIB, true, 0));
-        gate.onQueueEmpty();
-        assertFalse(gate.admits(32 * MIB, true, 10 * MemoryAccount.PATIENCE_NANOS));
-        assertTrue(gate.admits(32 * MIB, true, 15 * MemoryAccount.PATIENCE_NANOS));
+        assertFalse(request.tryTake(32 * MIB, 0));
+        request.release();
+        request = enqueued();
+        assertFalse(request.tryTake(32 * MIB, 10 * MemoryPool.TIMEOUT_NANOS));
+        assertTrue(request.tryTake(32 * MIB, 15 * MemoryPool.TIMEOUT_NANOS));
     }
 
     @Test
     void theCacheGivesWayToAllOtherUses() {
         account.count(MemoryUse.CACHE, () -> 200 * MIB);
         clientBytes = 50 * MIB;
-        assertTrue(new MemoryClaim(account).tryHold(140 * MIB));
+        assertTrue(account.newReservation().tryResize(140 * MIB));
         assertEquals(10 * MIB, account.freeBytes());
     }
 
     @Test
     void aCommittedEntryTakesTheMemoryOfARead_whichRunsAgainAfterIt() {
-        var read = new MemoryClaim(account);
-        var entry = new MemoryClaim(account);
-        assertTrue(read.tryHold(80 * MIB));
-        entry.hold(150 * MIB);
-        assertFalse(read.tryHold(80 * MIB));
-        assertNull(read.rejection("read", 0));
+        var read = account.newReservation();
+        var entry = account.newReservation();
+        assertTrue(read.tryResize(80 * MIB));
+        entry.resize(150 * MIB);
+        assertFalse(read.tryResize(80 * MIB));
+        assertNull(read.retryOrReject("read", 0));
         assertFalse(read.mayStart(0));
-        entry.close();
-        assertFalse(gate.admits(MIB, true, 0));
-        assertTrue(read.mayStart(0) && read.tryHold(190 * MIB));
-        read.close();
-        assertFalse(gate.admits(150 * MIB, false, 0));
-        assertTrue(gate.admits(200 * MIB, true, 0));
+        entry.release();
+        assertFalse(request.tryTake(MIB, 0));
+        assertTrue(read.mayStart(0) && read.tryResize(190 * MIB));
+        read.release();
+        assertFalse(takesBesideAnother(150 * MIB, 0));
+        assertTrue(request.tryTake(200 * MIB, 0));
     }
 
     @Test
@@ -82,10 +108,10 @@ class MemoryAccountTest {
         var second = failedOnce(60);
         assertFalse(first.mayStart(0) || second.mayStart(0));
         assertEquals(120 * MIB, account.bytes(MemoryUse.COMMANDS));
-        assertTrue(first.mayStart(MemoryAccount.PATIENCE_NANOS));
-        assertFalse(first.tryHold(60 * MIB));
-        assertInstanceOf(Outcome.Overloaded.class, first.rejection("write", 0));
-        first.close();
+        assertTrue(first.mayStart(MemoryPool.TIMEOUT_NANOS));
+        assertFalse(first.tryResize(60 * MIB));
+        assertInstanceOf(Outcome.Overloaded.class, first.retryOrReject("write", 0));
+        first.release();
         clientBytes = 0;
         account.update();
         assertTrue(second.mayStart(0));
@@ -94,50 +120,50 @@ class MemoryAccountTest {
     @Test
     void workThatCanNeverFitIsRefusedAtOnce_butSmallWorkAlwaysRuns() {
         account.count(MemoryUse.DATA, () -> 199 * MIB);
-        var claim = new MemoryClaim(account);
-        assertTrue(claim.tryHold(8 * MIB));
-        assertFalse(claim.tryHold(9 * MIB));
+        var work = account.newReservation();
+        assertTrue(work.tryResize(8 * MIB));
+        assertFalse(work.tryResize(9 * MIB));
         assertEquals(
                 new Outcome.Refused(
                         new Refusal.OverLimit("write", 9 * MIB, 8 * MIB, "bytes of memory")),
-                claim.rejection("write", 0));
+                work.retryOrReject("write", 0));
     }
 
     @Test
-    void aGateLetsASingleRequestPassAfterAWhile() {
+    void aPoolLetsASingleRequestPassAfterAWhile() {
         clientBytes = 199 * MIB;
-        assertFalse(gate.admits(2 * MIB, true, 0));
-        assertFalse(gate.admits(2 * MIB, false, MemoryAccount.PATIENCE_NANOS));
-        assertTrue(gate.admits(2 * MIB, true, MemoryAccount.PATIENCE_NANOS));
+        assertFalse(request.tryTake(2 * MIB, 0));
+        assertFalse(takesBesideAnother(2 * MIB, MemoryPool.TIMEOUT_NANOS));
+        assertTrue(request.tryTake(2 * MIB, MemoryPool.TIMEOUT_NANOS));
         assertEquals(1, account.waits());
     }
 
     @Test
-    void aGateStaysClosedWhileOtherRequestsLeaveNoSafeRoom_butEndsADeadlock() {
+    void aPoolBlocksWhileOtherRequestsLeaveNoSafeRoom_butEndsADeadlock() {
         clientBytes = 150 * MIB;
-        var entry = new MemoryClaim(account);
-        entry.hold(40 * MIB);
-        assertFalse(gate.admits(32 * MIB, true, 0));
-        assertFalse(gate.admits(32 * MIB, true, 10 * MemoryAccount.PATIENCE_NANOS));
+        var entry = account.newReservation();
+        entry.resize(40 * MIB);
+        assertFalse(request.tryTake(32 * MIB, 0));
+        assertFalse(request.tryTake(32 * MIB, 10 * MemoryPool.TIMEOUT_NANOS));
 
-        entry.close();
+        entry.release();
         clientBytes = 190 * MIB;
-        assertTrue(gate.admits(32 * MIB, true, 10 * MemoryAccount.PATIENCE_NANOS));
+        assertTrue(request.tryTake(32 * MIB, 10 * MemoryPool.TIMEOUT_NANOS));
     }
 
     @Test
-    void aGateWaitsOnlyBrieflyIfNoRequestCanFreeTheMemory() {
+    void aPoolWaitsOnlyBrieflyIfNoRequestCanFreeTheMemory() {
         account.count(MemoryUse.DATA, () -> 190 * MIB);
 
-        assertFalse(gate.admits(32 * MIB, true, 0));
-        assertTrue(gate.admits(32 * MIB, true, MemoryAccount.PATIENCE_NANOS));
+        assertFalse(request.tryTake(32 * MIB, 0));
+        assertTrue(request.tryTake(32 * MIB, MemoryPool.TIMEOUT_NANOS));
     }
 
     @Test
     void waitingWritesAreRejectedUntilACommittedEntryFits() {
         clientBytes = 120 * MIB;
         account.shedWith(_ -> (clientBytes -= 30 * MIB) >= 0);
-        new MemoryClaim(account).hold(140 * MIB);
+        account.newReservation().resize(140 * MIB);
 
         for (int tick = 0; tick < 10; tick++)
             account.update();
@@ -148,9 +174,9 @@ class MemoryAccountTest {
 
     @Test
     void cancelledWorkLeavesNothingBehind() {
-        var claim = new MemoryClaim(account);
-        claim.close();
-        claim.hold(MIB);
+        var work = account.newReservation();
+        work.release();
+        work.resize(MIB);
         assertEquals(0, account.bytes(MemoryUse.COMMANDS));
     }
 }

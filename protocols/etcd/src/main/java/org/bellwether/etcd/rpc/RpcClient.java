@@ -162,7 +162,7 @@ final class RpcClient implements ClientConnection {
     }
 
     boolean hasRoom(long more) {
-        return quota.hasRoom(more);
+        return server.port().memory().hasRoom(more);
     }
 
     boolean hasAmpleRoom(long more) {

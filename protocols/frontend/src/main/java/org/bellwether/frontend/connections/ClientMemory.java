@@ -1,12 +1,18 @@
 package org.bellwether.frontend.connections;
 
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.bellwether.api.Limits;
-import org.jspecify.annotations.Nullable;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryBudget;
+import org.bellwether.memory.MemoryPool;
+import org.bellwether.memory.MemoryUse;
 
-/// Limits the memory that all clients of one port use together: requests that are not answered yet,
-/// queued commands, and replies and messages that the clients have not read.
+/// Limits the memory that a group of clients uses: unanswered requests, queued commands, and unread
+/// replies and messages. Each port is such a group, and all ports of a node together are another.
 ///
 /// A read whose reply does not fit is refused, and no read is performed while the memory is nearly
 /// full. A write cannot be refused after it was performed. So the [WriteQueue] starts a write that
@@ -16,14 +22,24 @@ public final class ClientMemory {
     /// The memory is nearly full if less than this part of it is free. That is one value at the
     /// smallest limit.
     private static final int RESERVE_PART = 32;
+    /// Running commands give their memory back within this time, and so do closed connections.
+    private static final int EXHAUSTED_TICKS_MAX = 5;
+    private static final long EVICTED_BYTES_MIN = 2 << 20;
 
     private final long bytesMax;
-    private final Iterable<? extends Client> clients;
+    private final List<Iterable<? extends Client>> clientsByPort = new ArrayList<>();
     private final ReadPermit turns = new ReadPermit();
     private final ReadPermit streamTurns = new ReadPermit();
-    private SharedMemory shared = new SharedMemory(Long.MAX_VALUE);
     private long bytes;
     private long recountedNanos = System.nanoTime();
+
+    /// The group of all ports, which may be this one. Only that group uses the fields below.
+    private ClientMemory all = this;
+    private final MemoryPool pool;
+    private final Set<LargeRequest> holders = new LinkedHashSet<>();
+    private long commandBytes;
+    private long expectedBytes;
+    private int exhaustedTicks;
 
     /// A connection that uses memory.
     public interface Client {
@@ -43,27 +59,39 @@ public final class ClientMemory {
         void evict(long held);
     }
 
+    /// Creates a group that no budget of a node limits.
+    ///
     /// @param clients a live view of the open connections
     public ClientMemory(long bytesMax, Iterable<? extends Client> clients) {
         this.bytesMax = bytesMax;
-        this.clients = clients;
-        shared.join(this);
+        this.pool = new MemoryPool(new MemoryAccount(MemoryBudget.of(Long.MAX_VALUE / 2, 0)));
+        clientsByPort.add(clients);
     }
 
-    /// Limits the memory of this port and of others together. Called before a client connects.
-    void share(SharedMemory ofAllPorts) {
-        shared = ofAllPorts;
-        shared.join(this);
+    /// Creates the group of all ports, which draws on the account of their node.
+    public ClientMemory(MemoryAccount account) {
+        this.bytesMax = account.budget().clientBytes();
+        this.pool = new MemoryPool(account);
+        account.count(MemoryUse.CLIENTS,
+                () -> sumOfHolders(LargeRequest::uncountedBytes) + commandBytes + bytes);
+        account.onUpdate(pool::wakeWaiting);
+        account.onUpdate(() -> evictIfExhausted(account));
+    }
+
+    /// Adds this port to the group of all ports, before a client connects.
+    void share(ClientMemory ofAllPorts) {
+        all = ofAllPorts;
+        all.clientsByPort.addAll(clientsByPort);
     }
 
     void add(long more) {
         bytes += more;
-        shared.add(more);
+        if (!equals(all)) all.bytes += more;
     }
 
     /// Counts memory for the node's account, but not for the limit of clients.
     void addCommandObjects(long more) {
-        shared.commandBytes += more;
+        all.commandBytes += more;
     }
 
     public long bytes() {
@@ -71,42 +99,53 @@ public final class ClientMemory {
     }
 
     public long bytesOfAllPorts() {
-        return shared.bytes();
+        return all.bytes;
     }
 
     public long bytesMax() {
         return bytesMax;
     }
 
-    LongValueMemory longValues() {
-        return shared.longValues();
+    MemoryPool pool() {
+        return all.pool;
     }
 
-    /// Returns the limit for the long values of all ports. They also count as any other request or reply does.
-    long longValueBytesMax() {
-        return Math.min(bytesMax, shared.bytesMax()) / 2;
+    /// Returns the limit for the reservations of all ports.
+    long poolBytesMax() {
+        return Math.min(bytesMax, all.bytesMax) / 2;
+    }
+
+    /// Returns the requests of all ports that have taken memory from the pool.
+    Set<LargeRequest> holders() {
+        return all.holders;
+    }
+
+    long sumOfHolders(ToLongFunction<LargeRequest> part) {
+        return holders().isEmpty() ? 0 : holders().stream().mapToLong(part).sum();
+    }
+
+    /// Whether clients must read large replies before a write may return another one. That ends
+    /// after some seconds even if they read nothing.
+    public boolean areClientsBehind() {
+        return sumOfHolders(LargeRequest::recentReplyBytes) >= all.bytesMax / 4;
     }
 
     /// Explains which limit is exceeded.
     String excess(String clientsOfPort) {
         if (fits(0)) return "other requests need the memory";
-        return isOver()
+        return bytes > bytesMax
                 ? "all " + clientsOfPort + " together exceed the limit of " + bytesMax + " bytes"
-                : "the clients of all ports together exceed the limit of " + shared.bytesMax()
+                : "the clients of all ports together exceed the limit of " + all.bytesMax
                         + " bytes";
     }
 
-    private boolean isOver() {
-        return bytes > bytesMax;
-    }
-
     private boolean fits(long more) {
-        return bytes + more <= bytesMax && shared.hasRoom(more);
+        return bytes + more <= bytesMax && all.bytes + more <= all.bytesMax;
     }
 
-    void recount() {
-        for (var client : clients)
-            client.recount();
+    private void recount() {
+        recountedNanos = System.nanoTime();
+        all.clientsByPort.forEach(clients -> clients.forEach(Client::recount));
     }
 
     /// Whether `more` bytes fit within the limit. Only a recount notices bytes that were sent, so
@@ -117,14 +156,12 @@ public final class ClientMemory {
 
     /// Whether `more` bytes would leave a quarter of the memory free.
     public boolean hasAmpleRoom(long more) {
-        return hasRoom(more + Math.min(bytesMax, shared.bytesMax()) / 4);
+        return hasRoom(more + Math.min(bytesMax, all.bytesMax) / 4);
     }
 
     private boolean recountIfDue() {
-        long now = System.nanoTime();
-        if (now - recountedNanos < RECOUNT_INTERVAL_NANOS) return false;
-        recountedNanos = now;
-        shared.recount();
+        if (System.nanoTime() - recountedNanos < RECOUNT_INTERVAL_NANOS) return false;
+        recount();
         return true;
     }
 
@@ -135,7 +172,7 @@ public final class ClientMemory {
     }
 
     private boolean isHalfUsed() {
-        return bytes > bytesMax / 2 || !shared.isHalfFree();
+        return bytes > bytesMax / 2 || all.bytes > all.bytesMax / 2;
     }
 
     /// Whether a connection may read more requests although its client does not read the replies. If
@@ -161,7 +198,7 @@ public final class ClientMemory {
     }
 
     /// Whether so little memory is free that the reply to a read would probably not fit.
-    boolean isNearlyFull() {
+    public boolean isNearlyFull() {
         return !hasRoom(bytesMax / RESERVE_PART);
     }
 
@@ -172,47 +209,59 @@ public final class ClientMemory {
     /// One large reply to a write may exceed the limit for some seconds, because its size was
     /// unknown before the write was applied.
     public void evictIfOverLimit() {
-        if (fits(0) || fits(-Math.min(longValues().recentReplyBytes(), Limits.WRITE_BYTES_MIN)))
-            return;
-        recountedNanos = System.nanoTime();
-        shared.recount();
-        while (isOver()) {
-            var largest = largest(false);
-            if (largest == null) largest = largest(true);
-            if (largest == null) break;
-            largest.evict(largest.recount());
+        if (fits(0)) return;
+        long replyBytes = sumOfHolders(LargeRequest::recentReplyBytes);
+        if (fits(-Math.min(replyBytes, Limits.WRITE_BYTES_MIN))) return;
+        recount();
+        evictToLimit();
+        all.evictToLimit();
+    }
+
+    private void evictToLimit() {
+        while (bytes > bytesMax) {
+            if (!evictLargest(false, Client::recount, 1) && !evictLargest(true, Client::recount, 1))
+                return;
         }
-        shared.evictIfOverLimit();
     }
 
-    /// Returns the connections that are not [evicted last][Client#isEvictedLast].
-    Stream<? extends Client> evictedFirst() {
-        return StreamSupport.stream(clients.spliterator(), false)
-                .filter(client -> !client.isEvictedLast());
+    private void evictIfExhausted(MemoryAccount account) {
+        exhaustedTicks = account.isExhausted() ? exhaustedTicks + 1 : 0;
+        if (exhaustedTicks < EXHAUSTED_TICKS_MAX) return;
+        exhaustedTicks = 0;
+        // Closing a connection does not free the requests that the store holds.
+        evictLargest(false,
+                client -> client.recount() - sumOfHolders(each -> each.bytesInStoreFor(client)),
+                EVICTED_BYTES_MIN);
     }
 
-    @Nullable
-    Client largest(boolean spared) {
+    /// @return false if no connection of this kind has a size of at least `bytesMin`
+    private boolean evictLargest(boolean evictedLast, ToLongFunction<Client> size, long bytesMin) {
         Client largest = null;
-        long most = 0;
-        for (var client : clients) {
-            if (client.isEvictedLast() != spared) continue;
-            long held = client.recount();
-            if (held > most) {
+        long most = bytesMin - 1;
+        for (var clients : clientsByPort) {
+            for (var client : clients) {
+                long held = client.isEvictedLast() == evictedLast ? size.applyAsLong(client) : 0;
+                if (held <= most) continue;
                 most = held;
                 largest = client;
             }
         }
-        return largest;
+        if (largest != null) largest.evict(largest.recount());
+        return largest != null;
+    }
+
+    /// Disconnects the holders that have timed out. A request calls this while it waits for them.
+    void evictOverdue(long nowNanos) {
+        List.copyOf(holders()).forEach(holder -> holder.evictIfOverdue(nowNanos));
     }
 
     /// Whether the running writes may return `more` bytes in addition.
     boolean mayExpect(long more) {
-        return shared.mayExpect(more, bytesMax);
+        return all.expectedBytes + more <= Math.min(bytesMax, all.bytesMax) / 2;
     }
 
     /// Counts the values that a write can return, from its start until its result has arrived.
     void expect(long more) {
-        shared.expect(more);
+        all.expectedBytes += more;
     }
 }

@@ -58,7 +58,7 @@ public final class ClientPort<C extends ClientConnection> {
     }
 
     /// Limits the connections of this port and of others together, and their memory. Called before [#bind].
-    public void share(ClientDescriptors newDescriptors, SharedMemory newMemory) {
+    public void share(ClientDescriptors newDescriptors, ClientMemory newMemory) {
         descriptors = newDescriptors;
         memory.share(newMemory);
     }

@@ -1,14 +1,23 @@
 package org.bellwether.frontend.connections;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import java.util.ArrayList;
+import java.util.List;
+
 /// The part of [ClientMemory] that one connection uses.
 public final class ClientQuota {
-    private final ClientMemory memory;
+    final ClientMemory memory;
+    /// The requests that hold a reservation, or wait for it.
+    final List<LargeRequest> largeRequests = new ArrayList<>(0);
+    final List<LargeRequest> answered = new ArrayList<>(0);
     private final long repliesBytesMax;
     /// As last reported to [ClientMemory].
     private long bytes;
     /// Replies that are complete but not written.
     private long repliesBytes;
     private boolean closed;
+    private boolean isDisconnected;
 
     /// @param repliesBytesMax limit for complete and expected replies together; at this limit
     ///                        [#isFull] is true
@@ -29,16 +38,6 @@ public final class ClientQuota {
         if (more > 0 && !memory.hasRoom(more)) return false;
         addReply(more);
         return true;
-    }
-
-    /// Whether there is memory for a reply of `more` bytes.
-    public boolean hasRoom(long more) {
-        return memory.hasRoom(more);
-    }
-
-    /// Whether to refuse reads, because their replies would probably not fit.
-    public boolean isMemoryNearlyFull() {
-        return memory.isNearlyFull();
     }
 
     /// Counts more bytes of a reply that must not be lost, even if that exceeds the limit.
@@ -70,9 +69,28 @@ public final class ClientQuota {
         bytes = known;
     }
 
-    /// Releases all memory. Later changes have no effect.
+    /// Releases the reservations of the answered requests as soon as their replies have left.
+    public void onRepliesWritten(Channel channel) {
+        if (answered.isEmpty()) return;
+        var sent = List.copyOf(answered);
+        answered.clear();
+        ClientSocket.of(channel).whenDone(channel.writeAndFlush(Unpooled.EMPTY_BUFFER),
+                () -> sent.forEach(LargeRequest::release));
+    }
+
+    /// Stops counting the bytes of this connection, whose channel may close later.
     public void close() {
         closed = true;
         set(0);
+    }
+
+    /// Releases the reservations, except those of requests that the store has yet to answer.
+    public void onDisconnected() {
+        isDisconnected = true;
+        List.copyOf(largeRequests).forEach(LargeRequest::onDisconnected);
+    }
+
+    boolean isDisconnected() {
+        return isDisconnected;
     }
 }

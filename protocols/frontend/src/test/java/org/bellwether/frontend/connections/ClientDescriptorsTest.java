@@ -9,6 +9,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClientDescriptorsTest {
@@ -56,7 +57,7 @@ class ClientDescriptorsTest {
         var descriptors = new ClientDescriptors(256);
         var http = new ClientPort<Idle>("HTTP clients", 100, 1);
         var redis = new ClientPort<Idle>("Redis clients", 1_000, 1);
-        var memory = new SharedMemory(1);
+        var memory = new ClientMemory(1, List.of());
         http.share(descriptors, memory);
         redis.share(descriptors, memory);
         assertEquals(100, http.connectionsMax());

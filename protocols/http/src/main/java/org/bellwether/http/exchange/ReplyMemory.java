@@ -2,14 +2,14 @@ package org.bellwether.http.exchange;
 
 import java.util.function.Supplier;
 import org.bellwether.frontend.connections.ClientMemory;
-import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.frontend.connections.LargeRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the memory for the reply to one request.
 ///
-/// @param reservation of the request, for a long value
+/// @param large returns the holder of the memory for a large value
 public record ReplyMemory(ClientMemory memory, ClientMemory.Client client,
-        Supplier<Reservation> reservation) {
+        Supplier<LargeRequest> large) {
     /// Replies up to this size are sent even if the memory is full, such as health checks and
     /// errors.
     private static final int ALWAYS_ALLOWED_BYTES = 4096;
@@ -28,6 +28,6 @@ public record ReplyMemory(ClientMemory memory, ClientMemory.Client client,
 
     /// See [org.bellwether.api.ReadCaller#reserve].
     public boolean reserve(long bytes, Runnable reserved) {
-        return reservation.get().reserveForStore(bytes, reserved);
+        return large.get().reserveForStore(bytes, reserved);
     }
 }

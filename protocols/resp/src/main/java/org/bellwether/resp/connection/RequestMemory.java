@@ -5,8 +5,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.connections.ClientQuota;
-import org.bellwether.frontend.connections.LongValueQuota;
-import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.frontend.connections.LargeRequest;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
@@ -40,16 +39,14 @@ final class RequestMemory {
     private final RespPortState server;
     private final RespConnection connection;
     private final ClientQuota quota;
-    private final LongValueQuota reservations;
     private long argumentBytes;
-    private @Nullable Reservation ofArrivingRequest;
-    private @Nullable Reservation ofTransaction;
+    private @Nullable LargeRequest ofArrivingRequest;
+    private @Nullable LargeRequest ofTransaction;
 
     RequestMemory(RespPortState server, RespConnection connection, ClientQuota quota) {
         this.server = server;
         this.connection = connection;
         this.quota = quota;
-        this.reservations = new LongValueQuota(server.memory(), connection);
     }
 
     // Arguments.
@@ -73,7 +70,8 @@ final class RequestMemory {
     ///               the request asks only then
     /// @return whether the memory is reserved
     boolean reserveArriving(long bytes, boolean isNext) {
-        if (ofArrivingRequest == null && isNext) ofArrivingRequest = reservations.newReservation();
+        if (ofArrivingRequest == null && isNext)
+            ofArrivingRequest = new LargeRequest(connection, quota);
         return ofArrivingRequest != null && ofArrivingRequest.reserve(bytes, connection::activate);
     }
 
@@ -88,7 +86,7 @@ final class RequestMemory {
     ///
     /// @return whether the memory is reserved
     boolean reserveTransaction() {
-        if (ofTransaction == null) ofTransaction = reservations.newReservation();
+        if (ofTransaction == null) ofTransaction = new LargeRequest(connection, quota);
         return ofTransaction.reserve(server.store().writeLimits().requestBytesMax(),
                 connection::activate);
     }
@@ -100,10 +98,10 @@ final class RequestMemory {
         ofTransaction = null;
     }
 
-    private static void pass(Reservation reservation, RespRequest request, long usedBytes) {
-        if (request.reservation != null) request.reservation.release();
-        request.reservation = reservation;
-        reservation.shrinkTo(usedBytes);
+    private static void pass(LargeRequest large, RespRequest request, long usedBytes) {
+        if (request.large != null) request.large.release();
+        request.large = large;
+        large.onReceived(usedBytes);
     }
 
     // Results.
@@ -111,7 +109,7 @@ final class RequestMemory {
     /// Returns why the store should not begin a read, or null if it should.
     @Nullable
     Outcome checkRead() {
-        return connection.isOpen() && !quota.isMemoryNearlyFull() ? null : outOfMemory();
+        return connection.isOpen() && !server.memory().isNearlyFull() ? null : outOfMemory();
     }
 
     /// Returns why a read should stop after values of this size, or null if it may continue.
@@ -124,14 +122,14 @@ final class RequestMemory {
                 return new Outcome.Refused(
                         new Refusal.OverLimit("reply", bytes, bytesMax, "bytes"));
         }
-        return quota.hasRoom(bytes) ? null : outOfMemory();
+        return server.memory().hasRoom(bytes) ? null : outOfMemory();
     }
 
     /// Asks for the memory of a large result before the store assembles it.
     ///
     /// @return whether the memory is reserved. If not, `onReserved` runs when it is
     boolean reserveResult(RespRequest request, long bytes, Runnable onReserved) {
-        return reservationOf(request).reserveForStore(bytes, onReserved);
+        return asLarge(request).reserveForStore(bytes, onReserved);
     }
 
     /// Counts a part of a result, and returns false instead if the clients hold too much.
@@ -153,7 +151,7 @@ final class RequestMemory {
         long bytes = bytesOf(outcome);
         quota.addReply(bytes - request.resultBytes);
         request.resultBytes = bytes;
-        if (bytes > LARGE_REPLY_BYTES) reservationOf(request).takeForReply(bytes);
+        if (bytes > LARGE_REPLY_BYTES) asLarge(request).takeForReply(bytes);
         return outcome;
     }
 
@@ -168,9 +166,9 @@ final class RequestMemory {
                 : outcome.valueBytes();
     }
 
-    private Reservation reservationOf(RespRequest request) {
-        if (request.reservation == null) request.reservation = reservations.newReservation();
-        return request.reservation;
+    private LargeRequest asLarge(RespRequest request) {
+        if (request.large == null) request.large = new LargeRequest(connection, quota);
+        return request.large;
     }
 
     // Release.
@@ -184,12 +182,12 @@ final class RequestMemory {
 
     /// Releases the only part of a request's memory that can outlast its connection.
     void releaseReservation(RespRequest request) {
-        if (request.reservation != null) reservations.releaseAfterReply(request.reservation);
+        if (request.large != null) request.large.releaseAfterReply();
     }
 
     /// Lets the reservations of released requests end when the socket has taken their replies.
     void onRepliesWritten() {
-        reservations.onRepliesWritten();
+        quota.onRepliesWritten(connection.channel());
     }
 
     void releaseTransaction() {
@@ -199,6 +197,6 @@ final class RequestMemory {
 
     /// Releases all reservations except those of the requests that the store still holds.
     void close() {
-        reservations.close();
+        quota.onDisconnected();
     }
 }

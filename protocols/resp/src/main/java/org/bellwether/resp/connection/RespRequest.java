@@ -13,7 +13,7 @@ import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
-import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.frontend.connections.LargeRequest;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
@@ -74,7 +74,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     // Only RequestMemory changes these two fields.
     long resultBytes;
     @Nullable
-    Reservation reservation;
+    LargeRequest large;
 
     /// ```
     /// RECEIVED → RUNNING   the request may run beside the earlier ones of its connection
@@ -213,7 +213,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
 
     /// A request that has reserved memory is a large one.
     private Duration timeout() {
-        return reservation == null ? TIMEOUT : LARGE_TIMEOUT;
+        return large == null ? TIMEOUT : LARGE_TIMEOUT;
     }
 
     public void write(Command command, Duration timeout, ReplyFormat format) {

@@ -13,7 +13,7 @@ import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
-import org.bellwether.memory.MemoryClaim;
+import org.bellwether.memory.Reservation;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
@@ -47,7 +47,8 @@ final class LongReads {
     /// One read runs at a time, so that only one reply is in the making.
     private @Nullable Waiting running;
 
-    private record Waiting(Read read, PendingRead caller, MemoryClaim memory) {}
+    /// A read holds its reservation until [#end] answers it, or [#start] finds it answered.
+    private record Waiting(Read read, PendingRead caller, Reservation memory) {}
 
     /// Reads that were due in the same state, as those of a pipeline are.
     private record SharedView(View view, Deque<Waiting> reads) {}
@@ -72,7 +73,7 @@ final class LongReads {
             return;
         }
         if (needsView) views.addLast(new SharedView(storage.view(), new ArrayDeque<>()));
-        views.getLast().reads.addLast(new Waiting(read, caller, new MemoryClaim(context.memory())));
+        views.getLast().reads.addLast(new Waiting(read, caller, context.memory().newReservation()));
         waiting++;
         startNext();
     }
@@ -97,15 +98,15 @@ final class LongReads {
         var refusal = caller == null ? null : caller.refusal();
         if (refusal != null) next.caller.answer(refusal);
         if (next.caller.isAnswered()) {
-            next.memory.close();
+            next.memory.release();
             return;
         }
         running = next;
         var read = machine.prepareRead(view, next.read, stepsMax, replyBytesMax,
-                TurnBudget.unlimited().withMemory(next.memory::tryHold));
+                TurnBudget.unlimited().withMemory(next.memory::tryResize));
         background.read(() -> withinMemory(read),
                 outcome -> end(next,
-                        outcome.isPresent() ? outcome.get() : next.memory.rejection("read", 0)),
+                        outcome.isPresent() ? outcome.get() : next.memory.retryOrReject("read", 0)),
                 why -> end(next, new Outcome.Overloaded(Busy.NOT_READY, why)));
     }
 
@@ -124,7 +125,7 @@ final class LongReads {
             views.getFirst().reads.addFirst(ended);
             waiting++;
         } else {
-            ended.memory.close();
+            ended.memory.release();
             ended.caller.answer(outcome);
         }
         startNext();

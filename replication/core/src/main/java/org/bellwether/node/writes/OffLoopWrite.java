@@ -13,7 +13,7 @@ import org.bellwether.machine.WriteHost;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
-import org.bellwether.memory.MemoryClaim;
+import org.bellwether.memory.Reservation;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
@@ -30,7 +30,7 @@ final class OffLoopWrite implements WriteHost {
     private static final int PART_OBJECT_BYTES = 96;
 
     final PendingWrite write;
-    final MemoryClaim memory;
+    final Reservation memory;
     private final Layers layers;
     private final LongWork<Done> thread;
     private final TurnBudget budget;
@@ -43,11 +43,11 @@ final class OffLoopWrite implements WriteHost {
 
     record Done(OpenEntry entry, Outcome outcome) {}
 
-    OffLoopWrite(PendingWrite write, Layers layers, Slicing slicing, MemoryClaim memory) {
+    OffLoopWrite(PendingWrite write, Layers layers, Slicing slicing, Reservation memory) {
         this.write = write;
         this.layers = layers;
         this.thread = new LongWork<>(layers, slicing);
-        this.budget = thread.budget().withMemory(bytes -> memory.tryHold(decodedBytes + bytes));
+        this.budget = thread.budget().withMemory(bytes -> memory.tryResize(decodedBytes + bytes));
         this.memory = memory;
     }
 
@@ -89,7 +89,7 @@ final class OffLoopWrite implements WriteHost {
     /// @throws TurnOverException if the node lacks the memory
     private void holdDecoded(long moreBytes) {
         decodedBytes += moreBytes;
-        if (!memory.tryHold(decodedBytes)) throw new TurnOverException();
+        if (!memory.tryResize(decodedBytes)) throw new TurnOverException();
     }
 
     /// See [LongWork#runSlice].
@@ -110,7 +110,7 @@ final class OffLoopWrite implements WriteHost {
 
     void cancel() {
         thread.cancel();
-        memory.close();
+        memory.release();
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteLimits;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
-import org.bellwether.memory.MemoryClaim;
+import org.bellwether.memory.Reservation;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.LeaderTerm;
@@ -134,7 +134,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         } else if (isSlow(taken.getFirst())) {
             if (!onlyForwarded && !taken.getFirst().command.isPiece && uploads.delays(taken, began))
                 return false;
-            start(taken.removeFirst(), new MemoryClaim(context.memory()));
+            start(taken.removeFirst(), context.memory().newReservation());
             stages.inbox.putFirst(taken);
             return true;
         }
@@ -324,7 +324,7 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     // Slow and large writes.
 
-    private void start(PendingWrite write, MemoryClaim memory) {
+    private void start(PendingWrite write, Reservation memory) {
         busyTime.skipTo(loop.nanoTime());
         write.renewPatience(parts.limits().timeoutMillisMax());
         var slow = new OffLoopWrite(write, log.layers(), parts.slicing(), memory);
@@ -343,7 +343,7 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     private void repeatOrReject(OffLoopWrite slow) {
         var command = slow.write.command;
-        var rejection = slow.memory.rejection(command.isProgram ? "script" : "write",
+        var rejection = slow.memory.retryOrReject(command.isProgram ? "script" : "write",
                 command.bytes);
         if (rejection == null) {
             start(slow.write, slow.memory);

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Timeout;
 
 /// Two ports of 100 bytes each share 120.
 @Timeout(60)
-class SharedMemoryTest {
-    private final SharedMemory shared = new SharedMemory(120);
+class ClientMemoryTest {
+    private final ClientMemory shared = new ClientMemory(120, List.of());
     private final Port http = new Port();
     private final Port redis = new Port();
 

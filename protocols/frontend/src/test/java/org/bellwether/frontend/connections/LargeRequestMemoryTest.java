@@ -23,13 +23,13 @@ import org.bellwether.frontend.loop.EventLoops;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class LongValueQuotaTest {
+class LargeRequestMemoryTest {
     private final ClientMemory memory = new ClientMemory(2_000, List.of());
     private final List<String> granted = new ArrayList<>();
 
     private final class Connection implements ClientConnection {
         final Channel channel;
-        final LongValueQuota quota = new LongValueQuota(memory, this);
+        final ClientQuota quota = new ClientQuota(memory, Long.MAX_VALUE);
 
         Connection() {
             this(new EmbeddedChannel());
@@ -39,8 +39,12 @@ class LongValueQuotaTest {
             this.channel = channel;
         }
 
+        LargeRequest newRequest() {
+            return new LargeRequest(this, quota);
+        }
+
         boolean reserve(String name, long bytes) {
-            return quota.newReservation().reserve(bytes, () -> granted.add(name));
+            return newRequest().reserve(bytes, () -> granted.add(name));
         }
 
         @Override
@@ -60,7 +64,7 @@ class LongValueQuotaTest {
 
         @Override
         public void evict(long held) {
-            quota.close();
+            quota.onDisconnected();
         }
     }
 
@@ -71,7 +75,7 @@ class LongValueQuotaTest {
         assertFalse(new Connection().reserve("large", 600));
         assertFalse(new Connection().reserve("small", 100));
         assertFalse(new Connection().reserve("last", 600));
-        first.quota.close();
+        first.quota.onDisconnected();
         assertEquals(List.of("large", "small"), granted);
     }
 
@@ -79,26 +83,26 @@ class LongValueQuotaTest {
     void aRequestThatArrivesBeforeItsMemoryContinuesInTheStore() {
         var first = new Connection();
         assertTrue(first.reserve("first", 600));
-        var request = new Connection().quota.newReservation();
+        var request = new Connection().newRequest();
         assertFalse(request.reserve(600, () -> granted.add("socket")));
-        request.shrinkTo(600);
+        request.onReceived(600);
         assertFalse(request.reserveForStore(500, () -> granted.add("store")));
-        first.quota.close();
+        first.quota.onDisconnected();
         assertEquals(List.of("store"), granted);
     }
 
     @Test
     void aRequestInTheStoreKeepsItsMemoryAfterItsClientHasGone() {
         var gone = new Connection();
-        var write = gone.quota.newReservation();
+        var write = gone.newRequest();
         assertTrue(write.reserve(600, () -> {}));
-        write.shrinkTo(600);
+        write.onReceived(600);
         assertFalse(new Connection().reserve("next", 600));
 
-        gone.quota.close();
+        gone.quota.onDisconnected();
         assertEquals(List.of(), granted);
-        assertEquals(600, memory.longValues().promisedBytes());
-        gone.quota.releaseAfterReply(write);
+        assertEquals(600, memory.sumOfHolders(LargeRequest::uncountedBytes));
+        write.releaseAfterReply();
         assertEquals(List.of("next"), granted);
     }
 
@@ -123,8 +127,8 @@ class LongValueQuotaTest {
             // The reset makes Netty read the last byte, although the connection has paused.
             reads.acquire();
             loops.next().execute(() -> {
-                new Connection().quota.newReservation().reserve(600, () -> next.complete(null));
-                first.quota.close();
+                new Connection().newRequest().reserve(600, () -> next.complete(null));
+                first.quota.onDisconnected();
             });
             next.get(30, TimeUnit.SECONDS);
         }
@@ -145,7 +149,7 @@ class LongValueQuotaTest {
             if (connection == null) {
                 connection = new Connection(ctx.channel());
                 var config = ctx.channel().config();
-                config.setAutoRead(connection.quota.newReservation().reserve(600,
+                config.setAutoRead(connection.newRequest().reserve(600,
                         () -> config.setAutoRead(true)));
             }
             reads.release();
@@ -158,7 +162,7 @@ class LongValueQuotaTest {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            if (connection != null) connection.quota.close();
+            if (connection != null) connection.quota.onDisconnected();
         }
     }
 
@@ -166,9 +170,9 @@ class LongValueQuotaTest {
     void aClientThatKeepsOthersWaitingIsDisconnected() {
         assertTrue(new Connection().reserve("above the limit", 5_000));
         assertFalse(new Connection().reserve("waiting", 100));
-        memory.longValues().evictOverdue(System.nanoTime());
+        memory.evictOverdue(System.nanoTime());
         assertEquals(List.of(), granted);
-        memory.longValues().evictOverdue(System.nanoTime() + Duration.ofSeconds(61).toNanos());
+        memory.evictOverdue(System.nanoTime() + Duration.ofSeconds(61).toNanos());
         assertEquals(List.of("waiting"), granted);
     }
 }
