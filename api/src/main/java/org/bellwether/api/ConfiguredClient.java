@@ -149,7 +149,7 @@ record ConfiguredClient(KeyValueClient client, Consistency consistency,
         private void written(@Nullable Outcome outcome, @Nullable Throwable failure) {
             if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed(var now, var _))
                     && timeLeft().isPositive()) {
-                // The refusal leaves a long value out.
+                // The refusal leaves a large value out.
                 if (now != null && now.value().isEmpty()) {
                     read();
                 } else {

@@ -198,7 +198,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// Blocks of collections that one call changes. After as many, a transaction's further writes to collections are refused. All
     /// nodes must agree on it.
     public static final int CHANGED_BLOCK_BYTES_MAX = 40 * 1024 * 1024;
-    /// Work of a read that exceeds [#TURN_CALL_STEPS] and so runs in the background; less on a heap below 2.4 GB.
+    /// Work of a slow read: one that exceeds [#TURN_CALL_STEPS] and so runs in the background; less
+    /// on a heap below 2.4 GB.
     public static final long LONG_READ_STEPS_MAX = 100_000_000;
     /// The reply to such a read, or a twelfth of the heap if that is less; but as much as
     /// [#WRITE_BYTES_MIN] if that is a sixth of the heap.
@@ -418,7 +419,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
         return peerBufferBytesMax / 4;
     }
 
-    /// Whether this is a put that [KeyValueStore#write] splits into an [Upload], because its value exceeds [#valueBytesMax].
+    /// Whether this is a put of a large value. [KeyValueStore#write] splits it into an [Upload],
+    /// because the value exceeds [#valueBytesMax].
     public boolean hasLongValue(Command command) {
         return command instanceof Command.Put put
                 ? put.value().length() > valueBytesMax

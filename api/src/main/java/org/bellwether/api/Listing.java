@@ -55,8 +55,8 @@ public interface Listing extends AutoCloseable {
         /// @return whether to continue
         boolean accept(Bytes key, Versioned value);
 
-        /// Like [#accept], for a key whose value exceeds [Limits#valueBytesMax]. A [Read.Get] returns that value. Readers that
-        /// do not override this method skip such keys.
+        /// Like [#accept], for a key with a large value, which exceeds [Limits#valueBytesMax]. A
+        /// [Read.Get] returns that value. Readers that do not override this method skip such keys.
         default boolean acceptLong(Bytes key, Result.Described value) {
             return true;
         }

@@ -77,7 +77,7 @@ public sealed interface Read extends StoreRequest
     /// [Limits#DUE_KEYS_MAX] of them.
     record Size() implements Plain {}
 
-    /// Like [Get], but the response for a collection or a long value is [Result.Described].
+    /// Like [Get], but the response for a collection or a large value is [Result.Described].
     record Describe(Bytes key) implements Plain {
         public Describe {
             Objects.requireNonNull(key, "key");
@@ -96,7 +96,8 @@ public sealed interface Read extends StoreRequest
 
     /// Reads a key of any type with its [Traits]. The response is a [Result.Range] with one item or none.
     ///
-    /// @param withLongValue whether the item has a value above [Limits#valueBytesMax] too
+    /// @param withLongValue whether the item includes its value even if that is large, which means
+    ///                      above [Limits#valueBytesMax]
     record Fetch(Bytes key, boolean withLongValue) implements Plain {
         public Fetch {
             Objects.requireNonNull(key, "key");

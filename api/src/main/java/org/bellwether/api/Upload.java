@@ -66,7 +66,8 @@ public sealed interface Upload extends Command {
         public @Nullable Refusal check(Limits limits) {
             var refusal = Limits.checkDatabase(database);
             if (refusal == null) refusal = put.check(limits);
-            // The limits of version 5 let long values be whole, but a single put is still uploaded.
+            // The limits of version 5 let large values be whole, but a single put is still
+            // uploaded.
             int wholeBytesMax = limits.isForLeader() ? 0 : limits.valueBytesMax();
             if (refusal == null && length <= wholeBytesMax)
                 refusal = new Refusal.Malformed("a value of " + length + " bytes has no pieces");

@@ -31,7 +31,7 @@ final class BlockRules {
         return catalog.hasGarbage() || catalog.flushedKeys(rows.size()) > 0;
     }
 
-    /// Whether the row holds the pieces of a long string that no key has yet.
+    /// Whether the row holds the pieces of a large string that no key has yet.
     static boolean isUpload(Bytes rowKey) {
         return isKind(rowKey, UPLOAD_ROW);
     }

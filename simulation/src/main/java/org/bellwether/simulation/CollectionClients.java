@@ -27,7 +27,7 @@ import org.bellwether.simulation.collections.DateRange;
 import org.bellwether.simulation.collections.CollectionKeys;
 import org.bellwether.simulation.history.Verdict;
 
-/// Clients that use collections of all types and long strings, in several databases. They all work
+/// Clients that use collections of all types and large strings, in several databases. They all work
 /// on one set of [CollectionKeys], which is replaced before its history is too hard to check. Some
 /// clients only send blocking commands.
 final class CollectionClients {

@@ -62,7 +62,8 @@ final class CollectionRequests {
         this.lastName = firstName - 1;
     }
 
-    /// A sorted set gets three levels without long elements: equal scores make the keys in its inner blocks long.
+    /// A sorted set gets three levels without large elements: equal scores make the keys in its
+    /// inner blocks long.
     static ElementSize pickSize(Chance chance, CollectionKind kind) {
         if (kind == CollectionKind.STREAM || kind == CollectionKind.STRING)
             return ElementSize.MIXED;

@@ -143,7 +143,7 @@ class SimulationTest {
         assertTrue(once.digest() != Simulation.run(8).digest(), "another seed gives another run");
     }
 
-    /// Long entries run on real threads.
+    /// Slow entries run on real threads.
     @Test
     void seedWithCollectionsReplaysTheSameRun() {
         var wiring = Wiring.REAL.withScenario(Scenario

@@ -11,7 +11,7 @@ import org.bellwether.frontend.connections.LargeRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the body of a request. Its memory grows with the bytes that arrived, not with the
-/// announced length. Only a long value gets its whole array, after it has reserved the memory.
+/// announced length. Only a large value gets its whole array, after it has reserved the memory.
 final class BodyBuffer {
     private static final byte[] NOTHING = new byte[0];
 
@@ -19,8 +19,8 @@ final class BodyBuffer {
     private final Supplier<LargeRequest> newRequest;
     private byte[] bytes = NOTHING;
     private int length;
-    /// The size that the body has at most if it is a long value; otherwise 0.
-    private int longBytes;
+    /// The size that the body has at most if it is a large value; otherwise 0.
+    private int largeBytes;
     private @Nullable LargeRequest large;
 
     BodyBuffer(Limits limits, Supplier<LargeRequest> newRequest) {
@@ -32,8 +32,8 @@ final class BodyBuffer {
         return length;
     }
 
-    boolean isLong() {
-        return longBytes > 0;
+    boolean isLarge() {
+        return largeBytes > 0;
     }
 
     /// @param head of a request whose body is within the limits
@@ -43,23 +43,23 @@ final class BodyBuffer {
         if (length + more > bytes.length) {
             long known = HttpUtil.getContentLength(head,
                     length + more > shortBytesMax ? Limits.STRING_BYTES_MAX : 0L);
-            longBytes = known > shortBytesMax ? (int) known : 0;
+            largeBytes = known > shortBytesMax ? (int) known : 0;
             // Copying many megabytes would take too long.
             int capacity = length + more > shortBytesMax && HttpUtil.isContentLengthSet(head)
-                    ? longBytes
-                    : Math.min(2 * bytes.length, Math.max(longBytes, shortBytesMax));
+                    ? largeBytes
+                    : Math.min(2 * bytes.length, Math.max(largeBytes, shortBytesMax));
             bytes = Arrays.copyOf(bytes, Math.max(length + more, capacity));
         }
         from.readBytes(bytes, length, more);
         length += more;
     }
 
-    /// Whether a long value must wait for memory, which this asks for.
+    /// Whether a large value must wait for memory, which this asks for.
     ///
     /// @param isNext whether all earlier requests are answered. They may need such memory themselves
     boolean awaitsMemory(boolean isNext, Runnable reserved) {
         if (large == null && isNext) large = newRequest.get();
-        return large == null || !large.reserve(longBytes, reserved);
+        return large == null || !large.reserve(largeBytes, reserved);
     }
 
     /// Returns the request with its whole body, and clears the buffer.
@@ -78,6 +78,6 @@ final class BodyBuffer {
         large = null;
         bytes = NOTHING;
         length = 0;
-        longBytes = 0;
+        largeBytes = 0;
     }
 }

@@ -201,8 +201,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         } else if (!bodyAwaitsLogin && login.isStranger()) {
             logInBeforeBody(request);
         }
-        writes.received(body.isLong() ? 0 : body.length());
-        if (body.isLong() ? isFull() : writes.stopsReading()) channel().config().setAutoRead(false);
+        writes.received(body.isLarge() ? 0 : body.length());
+        if (body.isLarge() ? isFull() : writes.stopsReading()) channel().config().setAutoRead(false);
         if (!channel().isWritable()) onBackedUp();
     }
 
@@ -296,7 +296,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                 && (pendingRequests() >= server.limits().httpPipelineMax()
                         || requestBytes > server.pipelineBytesMax()
                         || pendingRequests() > 0 && server.port().memory().isScarce()
-                        || body.isLong() && body.awaitsMemory(!isBusy(), this::startLater));
+                        || body.isLarge() && body.awaitsMemory(!isBusy(), this::startLater));
     }
 
     private void startLater() {

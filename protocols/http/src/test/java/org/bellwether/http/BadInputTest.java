@@ -135,7 +135,7 @@ class BadInputTest {
     }
 
     @Test
-    void aLongValueIsServedAsItIs_andJsonHasOnlyItsLength() throws Exception {
+    void aLargeValueIsServedAsItIs_andJsonHasOnlyItsLength() throws Exception {
         var value = "0123456".repeat(310_000);
         assertEquals(201, node.put("long", value).statusCode());
         assertEquals(value, HttpNode.text(node.get("long")));

@@ -189,7 +189,7 @@ class ContentsHttpTest {
     }
 
     @Test
-    void aLongStringComesInParts_andALongElementIsCut() throws Exception {
+    void aLargeStringComesInParts_andALongElementIsCut() throws Exception {
         server.put("/v1/kv/long", "a".repeat(65_536) + "end");
         editAll("{'type':'list','value':'" + "b".repeat(20_000) + "'}");
 

@@ -53,7 +53,7 @@ class RankWithScoreTest {
         assertEquals("v", client.say("GET k"));
     }
 
-    private static Object execWithLongString(RespClient client) throws IOException {
+    private static Object execWithLargeString(RespClient client) throws IOException {
         assertEquals(2L << 20, client.say("SETRANGE long " + ((2 << 20) - 1) + " v"));
         client.say("MULTI");
         client.say("SET k v");
@@ -65,14 +65,14 @@ class RankWithScoreTest {
     @Test
     void transactionHasTheUsualLimits() throws Exception {
         assertEquals(List.of("+OK", "\0".repeat((2 << 20) - 1) + "v", List.of(2L, "3")),
-                execWithLongString(client));
+                execWithLargeString(client));
     }
 
     @Test
     void underVersion4_transactionAboveTheLimitsOfAScriptChangesNothing_andSaysWhy()
             throws Exception {
         try (var older = new FakeNode(); var other = older.connect()) {
-            var error = (String) execWithLongString(other);
+            var error = (String) execWithLargeString(other);
             assertTrue(error.contains("nothing was changed") && error.contains("WITHSCORE"), error);
             assertEquals(0L, other.say("EXISTS k"));
         }

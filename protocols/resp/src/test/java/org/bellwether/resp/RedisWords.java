@@ -29,7 +29,7 @@ final class RedisWords {
     private static final List<String> CHANNELS = List.of("news", "now", "e:1", "nobody");
     private static final List<String> PATTERNS = List.of("n*", "[en]*", "*", "__key*",
             "__keyevent@0__:*", "__keyspace@0__:a", "__keyspace@1__:*");
-    private static final int LONG_VALUE_BYTES_MAX = 1 << 16;
+    private static final int LARGE_VALUE_BYTES_MAX = 1 << 16;
 
     private final SplittableRandom random;
 
@@ -272,7 +272,7 @@ final class RedisWords {
     /// Sometimes a value of any bytes and length.
     String value() {
         if (random.nextInt(50) > 0) return one(VALUES);
-        int length = random.nextInt(1 + random.nextInt(LONG_VALUE_BYTES_MAX));
+        int length = random.nextInt(1 + random.nextInt(LARGE_VALUE_BYTES_MAX));
         var bytes = new byte[length];
         random.nextBytes(bytes);
         return new String(bytes, ISO_8859_1);

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// apply in a few milliseconds. It accepts writes in order until their size or their work reaches its limit, or
 /// the tables might not have room for them.
 final class AppendTurn {
-    /// A write adds fewer bytes to the tables than it has work, but a long value can take twice its length of the heap.
+    /// A write adds fewer bytes to the tables than it has work, but a large value can take twice
+    /// its length of the heap.
     private static final int HEAP_PER_BYTE = 2;
 
     private final int entryBytesMax;
@@ -33,7 +34,7 @@ final class AppendTurn {
     private int entry;
     private long entryBytes = Payload.HEADER_BYTES;
     private long entryWork;
-    /// Long values that the entry changes. The tables get only the last state of each.
+    /// Large values that the entry changes. The tables get only the last state of each.
     private final Set<Location> changedKeys = new HashSet<>(0);
     private final Map<PendingWrite, Placement> placements = new HashMap<>();
 

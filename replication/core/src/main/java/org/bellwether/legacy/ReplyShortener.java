@@ -18,7 +18,7 @@ record ReplyShortener(int outcomeBytesMax) {
     /// A reply up to this size is hardly larger than the error that would replace it.
     private static final int SHORT_OUTCOME_BYTES = 256;
 
-    /// Replaces the longest replies of Redis with errors, until these bytes are saved or no long
+    /// Replaces the longest replies of Redis with errors, until these bytes are saved or no large
     /// reply is left.
     Result shortened(Result result, long excessBytes) {
         return switch (result) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 record ValueUse(Location key, @Nullable Location source, long added, long reached,
         boolean delete) {
     /// Copying a shorter value takes no longer than the rest of the command.
-    private static final int LONG_VALUE_BYTES = 4 * 1024;
+    private static final int LARGE_VALUE_BYTES = 4 * 1024;
 
     /// Returns what takes more time than the size of the command shows: nothing for a usual `SET`.
     static List<ValueUse> of(RequestDescription write) {
@@ -40,7 +40,7 @@ record ValueUse(Location key, @Nullable Location source, long added, long reache
     }
 
     private static boolean isSimple(Command.Put put) {
-        return put.value().length() < LONG_VALUE_BYTES && !put.givesBack();
+        return put.value().length() < LARGE_VALUE_BYTES && !put.givesBack();
     }
 
     private static void add(int database, Command command, List<ValueUse> uses) {
@@ -48,7 +48,7 @@ record ValueUse(Location key, @Nullable Location source, long added, long reache
             case Command.Put put -> {
                 var key = new Location(database, put.key());
                 if (put.givesBack()) uses.add(deleted(database, put.key()));
-                if (put.value().length() >= LONG_VALUE_BYTES)
+                if (put.value().length() >= LARGE_VALUE_BYTES)
                     uses.add(new ValueUse(key, null, 0, put.value().length(), false));
             }
             case Command.Delete delete -> uses.add(deleted(database, delete.key()));

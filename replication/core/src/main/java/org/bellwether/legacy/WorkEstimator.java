@@ -11,7 +11,7 @@ import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
-import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.node.context.LocalState;
@@ -153,7 +153,8 @@ final class WorkEstimator {
         return limited;
     }
 
-    /// Returns the zeros that a string gets. A long string stores only the pieces in which the call sets bits.
+    /// Returns the zeros that a string gets. A large string stores only the pieces in which the
+    /// call sets bits.
     private long extend(CallUse call, Location key, long length) {
         if (length > valueBytesMax) {
             growTo(key.key(), length);
@@ -176,7 +177,7 @@ final class WorkEstimator {
         var row = machine.stored(key.database(), key.key());
         if (row == null) return taken;
         if (!CollectionRow.isIn(row)) return taken + row.value().length();
-        return taken + Math.max(LongStrings.length(row),
+        return taken + Math.max(LargeStrings.length(row),
                 CollectionRow.decode(row.value()).estimatedBytes());
     }
 
@@ -209,7 +210,7 @@ final class WorkEstimator {
             lengths.put(use.key(), 0L);
             return before / DELETED_SHARE;
         }
-        // A change of a long string touches only some of its pieces.
+        // A change of a large string touches only some of its pieces.
         long after = Math.min(Math.max(before + use.added(), use.reached()), valueBytesMax);
         lengths.put(use.key(), after);
         return use.source() == null ? 0 : after;
@@ -230,7 +231,7 @@ final class WorkEstimator {
         if (isOnSlowDisk(key)) return UNKNOWN_VALUE_BYTES;
         var row = machine.stored(key.database(), key.key());
         if (row == null) return 0;
-        return LongStrings.length(row) == LongStrings.NONE
+        return LargeStrings.length(row) == LargeStrings.NONE
                 ? row.value().length()
                 : 2L * StringPieces.PIECE_BYTES;
     }

@@ -12,15 +12,15 @@ import org.bellwether.memory.Reservation;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.state.LongWork;
+import org.bellwether.node.state.SlowWork;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.storage.StorageBehindException;
 import org.jspecify.annotations.Nullable;
 
-/// Applies entries so that none holds the loop for long. An entry runs on the loop, and pauses between two commands
-/// when its turn is over. If a single command exceeds its [TurnBudget], the entry starts again as a [LongWork]. All ways give
-/// the same state and the same outcomes.
+/// Applies entries so that none holds the loop for long. An entry runs on the loop, and pauses
+/// between two commands when its turn is over. If a single command exceeds its [TurnBudget], the
+/// entry starts again as a [SlowWork]. All ways give the same state and the same outcomes.
 final class EntrySlicer {
     private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
 
@@ -34,11 +34,11 @@ final class EntrySlicer {
     private @Nullable Position begun;
     private @Nullable RunningEntry paused;
     private @Nullable RunningEntry prepared;
-    private @Nullable LongWork<RunningEntry> onThread;
+    private @Nullable SlowWork<RunningEntry> onThread;
     /// Number of loop turns that the entry on the thread has taken: at least one for a slice, and one for its commit.
     private int turns;
-    /// Long entries come in series, as in a bulk load. A try on the loop would be wasted for each.
-    private boolean expectsLong;
+    /// Slow entries come in series, as in a bulk load. A try on the loop would be wasted for each.
+    private boolean expectsSlow;
 
     EntrySlicer(LocalState state, Loop loop, Slicing slicing, MemoryAccount memory) {
         this.memory = memory;
@@ -70,15 +70,15 @@ final class EntrySlicer {
             cancel();
         begun = entry.position();
         try {
-            if (prepared == null) prepared = expectsLong ? runOnThread(entry) : runOnLoop(entry);
+            if (prepared == null) prepared = expectsSlow ? runOnThread(entry) : runOnLoop(entry);
         } catch (TurnOverException startsAgain) {
             cancel();
-            expectsLong = true;
+            expectsSlow = true;
         }
         return prepared;
     }
 
-    /// A long entry takes its memory from clients, but must wait for that of the storage.
+    /// A slow entry takes its memory from clients, but must wait for that of the storage.
     private boolean awaitsStorage() {
         return onThread != null && memory.freeBytes() < 0 && state.storage().isCongested()
                 && !state.storage().isFull();
@@ -102,12 +102,12 @@ final class EntrySlicer {
         var finished = onThread.runSlice();
         if (finished == null) return null;
         if (machine.isOutdated(finished)) throw new TurnOverException();
-        expectsLong = turns > 2 && finished.hasCalls();
+        expectsSlow = turns > 2 && finished.hasCalls();
         return finished;
     }
 
-    private LongWork<RunningEntry> start(Entry entry) {
-        var thread = new LongWork<RunningEntry>(state.storage(), slicing);
+    private SlowWork<RunningEntry> start(Entry entry) {
+        var thread = new SlowWork<RunningEntry>(state.storage(), slicing);
         var held = memory.newReservation();
         reservation = held;
         var budget = thread.budget().withMemory(bytes -> {

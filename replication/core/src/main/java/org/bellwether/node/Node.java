@@ -166,7 +166,7 @@ public final class Node {
             wiring.writes.close(why);
             wiring.waits.close(why);
             wiring.queues.close(why);
-            wiring.longValues.close(outcome);
+            wiring.largeValues.close(outcome);
             wiring.maintenance.close(outcome);
         }
     }

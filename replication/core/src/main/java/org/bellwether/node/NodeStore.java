@@ -44,7 +44,7 @@ import org.bellwether.node.state.CommittedLog;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
-import org.bellwether.node.writes.LongValueWrites;
+import org.bellwether.node.writes.LargeValueWrites;
 import org.bellwether.node.writes.ManyPartWrites;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Raft;
@@ -64,7 +64,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final Machine machine;
     private final Storage storage;
     private final Writes writes;
-    private final LongValueWrites largeValues;
+    private final LargeValueWrites largeValues;
     private final ManyPartWrites manyParts;
     private final GracefulShutdown shutdown;
     private final Reads reads;
@@ -75,7 +75,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final WriteDelays delays;
 
     NodeStore(NodeContext context, Deadlines deadlines, LocalState state, Writes writes,
-            LongValueWrites largeValues, ManyPartWrites manyParts, GracefulShutdown shutdown,
+            LargeValueWrites largeValues, ManyPartWrites manyParts, GracefulShutdown shutdown,
             Reads reads, Waits waits, Broadcast broadcast,
             StateMaintenance maintenance, NodeViews views, WriteDelays delays) {
         this.context = context;

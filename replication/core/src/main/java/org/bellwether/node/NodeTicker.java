@@ -44,7 +44,7 @@ final class NodeTicker {
         wiring.waits.onTick();
         wiring.redelivery.onTick(raft, wiring.shutdown.isLeaving());
         wiring.assembler.acceptOffers();
-        wiring.maintenance.resumeLongReads();
+        wiring.maintenance.resumeSlowReads();
         wiring.delays.onTick(awaitsLargeMessage());
         if (++ticks % config.ticks(config.heartbeat()) == 0) heartbeat();
     }
@@ -75,7 +75,7 @@ final class NodeTicker {
             wiring.reads.expire(now);
         }
         wiring.writes.onHeartbeat(raft);
-        wiring.longValues.onHeartbeat(now);
+        wiring.largeValues.onHeartbeat(now);
         wiring.terms.onHeartbeat(raft, now);
         wiring.maintenance.onHeartbeat(raft, now);
         wiring.cluster.onHeartbeat(raft, now);

@@ -42,8 +42,8 @@ import org.bellwether.node.waits.WaitParts;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.watches.Watches;
 import org.bellwether.node.writes.GracefulShutdown;
+import org.bellwether.node.writes.LargeValueWrites;
 import org.bellwether.node.writes.LeaderReads;
-import org.bellwether.node.writes.LongValueWrites;
 import org.bellwether.node.writes.ManyPartWrites;
 import org.bellwether.node.writes.WriteParts;
 import org.bellwether.node.writes.Writes;
@@ -81,7 +81,7 @@ final class NodeWiring {
     final UnknownOutcomes unknown = new UnknownOutcomes();
     final QueueMonitor queues;
     final Writes writes;
-    final LongValueWrites longValues;
+    final LargeValueWrites largeValues;
     final Reads reads;
     final TermChanges terms;
     final EntryApplier applier;
@@ -144,7 +144,7 @@ final class NodeWiring {
                 context, events, cluster, replaceable.slicing(), cycles,
                 replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
                 queues));
-        this.longValues = new LongValueWrites(limits, loop, platform.random(), local, cycles::store,
+        this.largeValues = new LargeValueWrites(limits, loop, platform.random(), local, cycles::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
                 context, maintenance::scan, maintenance::readLong,
@@ -165,7 +165,7 @@ final class NodeWiring {
                         limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait));
         this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
             writes.postpone(nanos);
-            longValues.postpone(nanos);
+            largeValues.postpone(nanos);
         });
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events, node);
         this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context,
@@ -181,7 +181,7 @@ final class NodeWiring {
         local.machine().onMessage(messages::logged);
 
         // The interface for clients, which the preferred leader uses too.
-        this.store = new NodeStore(context, deadlines, local, writes, longValues,
+        this.store = new NodeStore(context, deadlines, local, writes, largeValues,
                 manyParts, shutdown, reads, waits, broadcast, maintenance, views, delays);
         this.preference = new LeaderPreference(settings, store, replaceable.voters());
     }
@@ -208,7 +208,7 @@ final class NodeWiring {
         memory.count(MemoryUse.TRANSFERS, () -> sender.heapBytes() + assembler.heapBytes());
         memory.count(MemoryUse.TRANSFERS, messages::heapBytes);
         memory.shedWith(writes::rejectLargestWaiting);
-        memory.shedWith(longValues::rejectNewest);
+        memory.shedWith(largeValues::rejectNewest);
     }
 
     boolean executesOnLeader() {

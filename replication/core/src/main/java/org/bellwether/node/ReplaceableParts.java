@@ -17,7 +17,7 @@ import org.bellwether.node.writes.WriteSafeguards;
 /// @param safeguards     keep what is not committed from clients
 /// @param redelivery     decides which popped elements return
 /// @param voters         decides which members should vote
-/// @param slicing        divides long entries
+/// @param slicing        divides slow entries
 public record ReplaceableParts(CoreFactory coreFactory, ChecksumQuorum checksumQuorum, Lease lease,
         WriteOrder writeOrder, WriteSafeguards safeguards, RedeliveryRules redelivery,
         VoterRules voters, Slicing slicing) {

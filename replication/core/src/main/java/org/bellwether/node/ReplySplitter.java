@@ -35,7 +35,8 @@ final class ReplySplitter {
         this.messageBytesMax = messageBytesMax;
     }
 
-    /// @param roomBytes once the outcomes have used this up, the long ones become [Outcome.Unknown]
+    /// @param roomBytes once the outcomes have used this up, the large ones become
+    ///                  [Outcome.Unknown]
     List<Part> split(PeerMessage.ForwardReply reply, long roomBytes) {
         var fitting = new Fitting(roomBytes);
         return fitting.split(reply.answers(),

@@ -17,7 +17,7 @@ import org.bellwether.node.LocalCluster.RunningNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Timeouts of writes that wait behind a long program.
+/// Timeouts of writes that wait behind a slow program.
 class WriteDelaysTest {
     private static final Duration SHORT = Duration.ofSeconds(1);
     private static final Duration LONGER = Duration.ofMillis(1_500);

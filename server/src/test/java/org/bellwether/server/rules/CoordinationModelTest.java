@@ -111,7 +111,7 @@ class CoordinationModelTest {
     }
 
     @Test
-    void theHistoryHasALongStringAsItWasBeforeAnEdit() {
+    void theHistoryHasALargeStringAsItWasBeforeAnEdit() {
         var key = Bytes.utf8("long");
         var first = Bytes.utf8("a".repeat(1_100_000));
         var put = write(new Command.Put(key, first)).orThrow().at();

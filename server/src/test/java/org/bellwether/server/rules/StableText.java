@@ -69,7 +69,8 @@ final class StableText {
                         + row.expires() + ")";
     }
 
-    /// Returns printable ASCII. The end of a long value is replaced by its length and its checksum.
+    /// Returns printable ASCII. The end of a large value is replaced by its length and its
+    /// checksum.
     static String of(Bytes bytes) {
         var text = new StringBuilder();
         var array = bytes.array();

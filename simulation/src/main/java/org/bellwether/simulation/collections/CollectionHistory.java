@@ -85,7 +85,7 @@ public final class CollectionHistory {
         return switch (why) {
             // The disk is full, or the cluster's rules are too old for collections.
             case Refusal.StorageFull _, Refusal.Conflict _ -> null;
-            // The old rules have no long strings either.
+            // The old rules have no large strings either.
             case Refusal.OverLimit over when kind == CollectionKind.STRING
                     && over.isAbout(Subject.VALUE) ->
                 null;

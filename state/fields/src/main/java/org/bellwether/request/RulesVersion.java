@@ -31,7 +31,7 @@ public final class RulesVersion {
     public static final int V1 = 1;
     /// Lease reads. The first release has this version.
     public static final int V3 = 3;
-    /// Collections, databases, long strings, scripts, users, and expiry times that are far away.
+    /// Collections, databases, large strings, scripts, users, and expiry times that are far away.
     public static final int V4 = 4;
     /// The leader executes each write, and the log carries its mutations. Only these are rules, so a
     /// new command or option needs no new version.

@@ -123,7 +123,7 @@ final class AtomicWrite implements Draft {
         boolean hasSteps = command instanceof Command.Transaction
                 || command instanceof Command.Program || command instanceof NoteEdit
                 || command instanceof Once;
-        execution.setReturnsLongStrings(hasSteps);
+        execution.setReturnsLargeStrings(hasSteps);
         execution.reportTakesTo(null);
         keyspace.limitChanges(rowsBefore + limits.rowsMax(),
                 rowBytesBefore + limits.rowBytesMax());

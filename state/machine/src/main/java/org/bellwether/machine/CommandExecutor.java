@@ -28,7 +28,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.HistoryPlanner;
-import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.keyspace.UploadedPieces;
@@ -51,7 +51,7 @@ public final class CommandExecutor {
     private final KeyMutator keys;
     /// Whether the leader executes the commands, with the limits of version 5.
     private final boolean isRecorded;
-    private boolean returnsLongStrings;
+    private boolean returnsLargeStrings;
     private @Nullable WriteTakes takes;
 
     /// Creates an executor that records no mutations, and has the fixed limits of the event loop.
@@ -72,10 +72,10 @@ public final class CommandExecutor {
         this.keys = new KeyMutator(keyspace, journal);
     }
 
-    /// Sets whether a command such as `GETDEL` returns a long string. Otherwise it is refused, and
+    /// Sets whether a command such as `GETDEL` returns a large string. Otherwise it is refused, and
     /// its node reads the value when the client has memory for it.
-    void setReturnsLongStrings(boolean returns) {
-        returnsLongStrings = returns;
+    void setReturnsLargeStrings(boolean returns) {
+        returnsLargeStrings = returns;
     }
 
     /// See [CallRunner#setHeldBytesMax].
@@ -220,13 +220,13 @@ public final class CommandExecutor {
         return Condition.holds(condition, current) ? null : reader.failed(current);
     }
 
-    /// Reads a long string only if it has the length of the command's own value.
+    /// Reads a large string only if it has the length of the command's own value.
     private @Nullable Outcome refusalByValue(Versioned collection, Bytes value,
             boolean wantsEqual) {
-        int length = LongStrings.length(collection);
-        if (length == LongStrings.NONE) return KeyReader.WRONG_TYPE;
+        int length = LargeStrings.length(collection);
+        if (length == LargeStrings.NONE) return KeyReader.WRONG_TYPE;
         boolean isEqual = length == value.length()
-                && LongStrings.read(keyspace, collection).equals(value);
+                && LargeStrings.read(keyspace, collection).equals(value);
         return isEqual == wantsEqual ? null : reader.failed(collection);
     }
 
@@ -304,15 +304,15 @@ public final class CommandExecutor {
 
     private Outcome performSingle(int database, Command.Single command) {
         var current = keyspace.stored(database, command.key());
-        boolean returnsLong = command.givesBack() && canAssemble(current);
-        var refusal = refusal(command.condition(), command.givesBack() && !returnsLong, current);
+        boolean returnsLarge = command.givesBack() && canAssemble(current);
+        var refusal = refusal(command.condition(), command.givesBack() && !returnsLarge, current);
         if (refusal != null) return refusal;
-        var before = shown(current, returnsLong);
+        var before = shown(current, returnsLarge);
         return applied(command.result(before), change(database, command, current));
     }
 
     private boolean canAssemble(@Nullable Versioned row) {
-        return returnsLongStrings && LongStrings.length(row) != LongStrings.NONE;
+        return returnsLargeStrings && LargeStrings.length(row) != LargeStrings.NONE;
     }
 
     private @Nullable Versioned shown(@Nullable Versioned row, boolean assembles) {
@@ -366,12 +366,12 @@ public final class CommandExecutor {
     private Outcome edit(int database, Command.Edit edit) {
         var key = edit.key();
         var current = keyspace.stored(database, key);
-        int longBytes = LongStrings.length(current);
-        boolean isLong = longBytes != LongStrings.NONE;
-        var refusal = refusal(edit.condition(), !isLong, current);
+        int largeBytes = LargeStrings.length(current);
+        boolean isLarge = largeBytes != LargeStrings.NONE;
+        var refusal = refusal(edit.condition(), !isLarge, current);
         if (refusal != null) return refusal;
-        return switch (isLong
-                ? EditResult.ofLong(longBytes, edit.how())
+        return switch (isLarge
+                ? EditResult.ofLarge(largeBytes, edit.how())
                 : EditResult.of(current == null ? null : current.value(), edit.how(), limits)) {
             case EditResult.InPieces change -> editInPieces(database, edit, change);
             case EditResult.Made(var patch, var result) -> applied(result, keys.apply(
@@ -423,8 +423,8 @@ public final class CommandExecutor {
             return reader.applied(
                     expire.givesBack() ? new Result.Before(null) : new Result.Timed(false));
         }
-        boolean returnsLong = expire.givesBack() && canAssemble(current);
-        if (expire.givesBack() && !returnsLong && CollectionRow.isIn(current))
+        boolean returnsLarge = expire.givesBack() && canAssemble(current);
+        if (expire.givesBack() && !returnsLarge && CollectionRow.isIn(current))
             return reader.notReturned(current);
         long end = deadline(expire.expiry(), current);
         boolean stays = current.expires() == Versioned.NEVER;
@@ -437,7 +437,7 @@ public final class CommandExecutor {
         boolean changed = done && isWrite
                 && keys.apply(new Mutation.Expire(new Location(database, key), end));
         return applied(expire.givesBack()
-                ? new Result.Before(shown(current, returnsLong))
+                ? new Result.Before(shown(current, returnsLarge))
                 : new Result.Timed(done), changed);
     }
 

@@ -40,17 +40,17 @@ sealed interface EditResult {
         };
     }
 
-    /// @param length of a long string
-    static EditResult ofLong(int length, Amendment how) {
+    /// @param length of a large string
+    static EditResult ofLarge(int length, Amendment how) {
         return switch (how) {
             case Amendment.Add _ -> fault(Fault.NOT_AN_INTEGER);
             case Amendment.AddDecimal _ -> fault(Fault.NOT_A_DECIMAL);
-            case Amendment.Append(var bytes) -> overwriteLong(length, length, bytes);
-            case Amendment.Overwrite(int offset, var bytes) -> overwriteLong(length, offset, bytes);
+            case Amendment.Append(var bytes) -> overwriteLarge(length, length, bytes);
+            case Amendment.Overwrite(int offset, var bytes) -> overwriteLarge(length, offset, bytes);
         };
     }
 
-    private static EditResult overwriteLong(int length, int offset, Bytes bytes) {
+    private static EditResult overwriteLarge(int length, int offset, Bytes bytes) {
         return bytes.isEmpty()
                 ? new Unchanged(new Result.Amount(length))
                 : new InPieces(offset, bytes, Math.max(length, (long) offset + bytes.length()));

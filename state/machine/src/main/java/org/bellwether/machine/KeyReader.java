@@ -17,7 +17,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.Keyspace;
-import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.LargeStrings;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads from one state of the keys.
@@ -33,7 +33,7 @@ final class KeyReader {
         this(keyspace, calls, false, Limits.ANSWER_BYTES_MAX);
     }
 
-    /// @param assembles whether it returns long strings, which takes too long for the event loop
+    /// @param assembles whether it returns large strings, which takes too long for the event loop
     KeyReader(Keyspace keyspace, CallRunner calls, boolean assembles, long answerBytesMax) {
         this.answerBytesMax = answerBytesMax;
         this.assembles = assembles;
@@ -79,15 +79,16 @@ final class KeyReader {
     }
 
     private Outcome getLong(Versioned row) {
-        return assembles && LongStrings.length(row) != LongStrings.NONE
+        return assembles && LargeStrings.length(row) != LargeStrings.NONE
                 ? applied(new Result.Found(assembled(row)))
                 : notReturned(row);
     }
 
-    /// Returns the refusal for a request that needs the plain value of a collection or of a long string.
+    /// Returns the refusal for a request that needs the plain value of a collection or of a large
+    /// string.
     Outcome notReturned(Versioned row) {
-        int length = LongStrings.length(row);
-        return length == LongStrings.NONE ? WRONG_TYPE : notReturned(length);
+        int length = LargeStrings.length(row);
+        return length == LargeStrings.NONE ? WRONG_TYPE : notReturned(length);
     }
 
     Outcome notReturned(long bytes) {
@@ -95,9 +96,9 @@ final class KeyReader {
                 calls.limits().valueBytesMax(), "bytes"));
     }
 
-    /// Returns a long string as clients see it.
+    /// Returns a large string as clients see it.
     Versioned assembled(Versioned row) {
-        return keyspace.now().shown(new Versioned(LongStrings.read(keyspace, row), row.created(),
+        return keyspace.now().shown(new Versioned(LargeStrings.read(keyspace, row), row.created(),
                 row.modified(), -row.version(), row.expires()));
     }
 
@@ -142,16 +143,16 @@ final class KeyReader {
         boolean lacksValues = false;
         for (var key : keys) {
             var row = keyspace.stored(database, key);
-            int length = LongStrings.length(row);
-            boolean isLong = row != null && length != LongStrings.NONE;
+            int length = LargeStrings.length(row);
+            boolean isLarge = row != null && length != LargeStrings.NONE;
             var value = CollectionRow.isIn(row) ? null : keyspace.shown(row);
-            bytes += isLong ? length : value == null ? 0 : value.value().length();
+            bytes += isLarge ? length : value == null ? 0 : value.value().length();
             if (bytes > answerBytesMax) {
                 return new Outcome.Refused(
                         new Refusal.OverLimit(Subject.ANSWER, bytes, answerBytesMax, "bytes"));
             }
-            if (row != null && isLong && assembles) value = assembled(row);
-            lacksValues |= isLong && !assembles;
+            if (row != null && isLarge && assembles) value = assembled(row);
+            lacksValues |= isLarge && !assembles;
             results.add(value == null ? Result.Absent.ABSENT : new Result.Found(value));
         }
         return lacksValues ? notReturned(bytes) : applied(new Result.Batch(results));

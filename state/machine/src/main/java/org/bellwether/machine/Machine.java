@@ -100,7 +100,8 @@ public final class Machine implements ChangeFeed {
 
     /// @param versionMax   newest supported version of the rules; differs from [RulesVersion#NEWEST] only in tests
     /// @param limits       the longest value must be the same on every node
-    /// @param heldBytesMax the memory of one long read, and of one command of a program; may differ between nodes
+    /// @param heldBytesMax the memory of one slow read, and of one command of a program; may differ
+    ///                     between nodes
     public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy, int versionMax,
             Limits limits,
             long heldBytesMax) {
@@ -446,15 +447,15 @@ public final class Machine implements ChangeFeed {
         return heldBytesMax;
     }
 
-    /// Returns the size of the values in a response if it was refused only because one of them is a long string; otherwise 0. A
-    /// read [from a view][#prepareRead] returns such values.
-    public static long longValueBytes(Outcome outcome) {
+    /// Returns the size of the values in a response if it was refused only because one of them is a
+    /// large string; otherwise 0. A read [from a view][#prepareRead] returns such values.
+    public static long largeValueBytes(Outcome outcome) {
         return outcome instanceof Outcome.Refused(Refusal.OverLimit over)
                 && over.isAbout(Subject.RETURNED_VALUE) ? over.actual() : 0;
     }
 
-    /// Returns the outcome from which [#longValueBytes] reads this size.
-    public Outcome withLongValues(long bytes) {
+    /// Returns the outcome from which [#largeValueBytes] reads this size.
+    public Outcome withLargeValues(long bytes) {
         return reader.notReturned(bytes);
     }
 

@@ -50,7 +50,7 @@ class SliceEncoderTest {
     }
 
     @Test
-    void underVersion5_longValuesAreDividedAmongSlices() {
+    void underVersion5_largeValuesAreDividedAmongSlices() {
         for (var slice : slices(RulesVersion.V5)) {
             assertTrue(slice.length < 3 * SLICE_BYTES, slice.length + " bytes");
             decoder.decode(slice);

@@ -132,7 +132,7 @@ class LargeResultsTest {
     }
 
     @Test
-    void aLongValueThatDoesNotFitLeavesNoPieces() {
+    void aLargeValueThatDoesNotFitLeavesNoPieces() {
         var outcome = put("long", 20 << 20);
         // Either the tables refuse a piece, or a tick finds the memory exhausted before that.
         assertTrue(outcome instanceof Outcome.Refused

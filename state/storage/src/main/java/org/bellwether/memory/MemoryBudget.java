@@ -78,7 +78,7 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
         return heapBytes / 3;
     }
 
-    /// The reply of one long read. On a small heap too, it can return what a write has stored.
+    /// The reply of one slow read. On a small heap too, it can return what a write has stored.
     public int replyBytes() {
         return Math.clamp(heapBytes / 12, (int) Math.min(Limits.WRITE_BYTES_MIN, heapBytes / 6),
                 Limits.LONG_READ_BYTES_MAX);

@@ -11,12 +11,12 @@ import org.bellwether.api.Versioned;
 /// The serialised rows of [MemoryRows]. A changed row keeps its place if its size stays the same; otherwise it moves
 /// to a new place. Unused space is reclaimed by moving the remaining rows of sparse chunks.
 ///
-/// Records are aligned to units, so that a place fits into 31 bits for any number of rows. A long value is kept
-/// separately; the record contains its number.
+/// Records are aligned to units, so that a place fits into 31 bits for any number of rows. A large
+/// value is kept separately; the record contains its number.
 ///
 /// ```
 /// i32 units × 8 + flags   i32 length of the key   i32 length of the value, or its number
-/// i64 created   i64 modified   i64 version   i64 expiry time, if any   key   value, unless it is long
+/// i64 created   i64 modified   i64 version   i64 expiry time, if any   key   value, unless large
 /// ```
 ///
 /// *Threads.* One thread at a time. A frozen copy is immutable and can be read by any thread.
@@ -35,7 +35,7 @@ final class MemoryRecords implements FlatRecords {
 
     private static final int LIVE = 1;
     private static final int EXPIRES = 2;
-    private static final int LONG_VALUE = 4;
+    private static final int LARGE_VALUE = 4;
     private static final int FLAG_BITS = 3;
 
     private static final int KEY_BYTES_AT = 4;
@@ -48,7 +48,7 @@ final class MemoryRecords implements FlatRecords {
     private static final int EXPIRES_BYTES = 44;
 
     private final Chunks chunks;
-    private final LargeValues longValues;
+    private final LargeValues largeValues;
     /// For each chunk, the units of its current records.
     private int[] liveUnits = new int[16];
     /// Units of all chunks in use, and units of their current records.
@@ -72,9 +72,9 @@ final class MemoryRecords implements FlatRecords {
         this(new Chunks(chunksMax), new LargeValues());
     }
 
-    private MemoryRecords(Chunks chunks, LargeValues longValues) {
+    private MemoryRecords(Chunks chunks, LargeValues largeValues) {
         this.chunks = chunks;
-        this.longValues = longValues;
+        this.largeValues = largeValues;
     }
 
     private static int place(int chunk, int unit) {
@@ -125,8 +125,8 @@ final class MemoryRecords implements FlatRecords {
         int value = (int) INTS.get(bytes, at + VALUE_AT);
         int from = at + headBytes(head) + (int) INTS.get(bytes, at + KEY_BYTES_AT);
         return new Versioned(
-                (head & LONG_VALUE) != 0
-                        ? longValues.get(value)
+                (head & LARGE_VALUE) != 0
+                        ? largeValues.get(value)
                         : Bytes.wrap(Arrays.copyOfRange(bytes, from, from + value)),
                 new Revision((long) LONGS.get(bytes, at + CREATED_AT)),
                 new Revision((long) LONGS.get(bytes, at + MODIFIED_AT)),
@@ -150,25 +150,25 @@ final class MemoryRecords implements FlatRecords {
     boolean overwrite(int place, Bytes key, Versioned row) {
         int units = unitsOf(key, row);
         if (units(place) != units) return false;
-        forgetLongValue(place);
+        forgetLargeValue(place);
         write(place, units, key, row);
         return true;
     }
 
     /// It counts no more.
     void remove(int place) {
-        forgetLongValue(place);
+        forgetLargeValue(place);
         var bytes = chunks.writable(chunk(place));
         int at = at(place);
         INTS.set(bytes, at, head(bytes, at) & ~LIVE);
         countOut(place);
     }
 
-    private void forgetLongValue(int place) {
+    private void forgetLargeValue(int place) {
         var bytes = bytes(place);
         int at = at(place);
-        if ((head(bytes, at) & LONG_VALUE) != 0)
-            longValues.remove((int) INTS.get(bytes, at + VALUE_AT));
+        if ((head(bytes, at) & LARGE_VALUE) != 0)
+            largeValues.remove((int) INTS.get(bytes, at + VALUE_AT));
     }
 
     private void countOut(int place) {
@@ -184,14 +184,14 @@ final class MemoryRecords implements FlatRecords {
         chunks.remove(chunk);
     }
 
-    private static boolean isLong(Bytes key, Versioned row) {
+    private static boolean isLarge(Bytes key, Versioned row) {
         return EXPIRES_BYTES + key.length() + row.value().length() > RECORD_BYTES_MAX;
     }
 
     private static int unitsOf(Bytes key, Versioned row) {
         int bytes = row.expires() == Versioned.NEVER ? NEVER_EXPIRES_BYTES : EXPIRES_BYTES;
         bytes += key.length();
-        if (!isLong(key, row)) bytes += row.value().length();
+        if (!isLarge(key, row)) bytes += row.value().length();
         return (bytes + UNIT_BYTES - 1) / UNIT_BYTES;
     }
 
@@ -227,29 +227,29 @@ final class MemoryRecords implements FlatRecords {
         var to = chunks.writable(chunk(place));
         int at = at(place);
         var value = row.value();
-        boolean isLong = isLong(key, row);
-        int head = units << FLAG_BITS | LIVE | (isLong ? LONG_VALUE : 0)
+        boolean isLarge = isLarge(key, row);
+        int head = units << FLAG_BITS | LIVE | (isLarge ? LARGE_VALUE : 0)
                 | (row.expires() == Versioned.NEVER ? 0 : EXPIRES);
         INTS.set(to, at, head);
         INTS.set(to, at + KEY_BYTES_AT, key.length());
-        INTS.set(to, at + VALUE_AT, isLong ? longValues.add(value) : value.length());
+        INTS.set(to, at + VALUE_AT, isLarge ? largeValues.add(value) : value.length());
         LONGS.set(to, at + CREATED_AT, row.created().number());
         LONGS.set(to, at + MODIFIED_AT, row.modified().number());
         LONGS.set(to, at + VERSION_AT, row.version());
         if (row.expires() != Versioned.NEVER) LONGS.set(to, at + EXPIRES_AT, row.expires());
         int keyAt = at + headBytes(head);
         System.arraycopy(key.array(), 0, to, keyAt, key.length());
-        if (!isLong) System.arraycopy(value.array(), 0, to, keyAt + key.length(), value.length());
+        if (!isLarge) System.arraycopy(value.array(), 0, to, keyAt + key.length(), value.length());
     }
 
-    /// Estimates the heap that all chunks and long values take.
+    /// Estimates the heap that all chunks and large values take.
     long heapBytes() {
-        return unitsInUse * UNIT_BYTES + longValues.heapBytes();
+        return unitsInUse * UNIT_BYTES + largeValues.heapBytes();
     }
 
     /// Returns an upper bound for the memory that only frozen copies use.
     long frozenBytes() {
-        return chunks.isFrozen() ? chunks.copiedBytes() + longValues.removedBytes() : 0;
+        return chunks.isFrozen() ? chunks.copiedBytes() + largeValues.removedBytes() : 0;
     }
 
     /// Whether this many chunks can still be added.
@@ -297,8 +297,8 @@ final class MemoryRecords implements FlatRecords {
     // Frozen copies.
 
     MemoryRecords freeze() {
-        if (!chunks.isFrozen()) longValues.forgetRemoved();
-        return new MemoryRecords(chunks.freeze(), longValues.copy());
+        if (!chunks.isFrozen()) largeValues.forgetRemoved();
+        return new MemoryRecords(chunks.freeze(), largeValues.copy());
     }
 
     /// Must be called when no frozen copy is read any more.

@@ -17,8 +17,8 @@ final class MemoryView implements View {
 
     /// See [MemoryRows.Frozen#releaser].
     final Runnable release;
-    /// Null once the view is closed. The storage keeps a closed view until its next commit, and a long
-    /// write before that one needs the memory of the old rows.
+    /// Null once the view is closed. The storage keeps a closed view until its next commit, and a
+    /// slow write before that one needs the memory of the old rows.
     private volatile MemoryRows.@Nullable Frozen frozen;
     private final CommitMetadata metadata;
     private final Bytes origin;

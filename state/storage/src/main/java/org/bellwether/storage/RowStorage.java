@@ -94,7 +94,7 @@ public interface RowStorage extends RowReader {
 
     /// A new value for one key.
     ///
-    /// @param before       the result of [#get] before the commit; a long value may lack its bytes
+    /// @param before       the result of [#get] before the commit; a large value may lack its bytes
     /// @param value        null to delete the key
     /// @param omittedBytes the number of bytes that `before` lacks
     record Change(Bytes key, @Nullable Versioned before, @Nullable Versioned value,

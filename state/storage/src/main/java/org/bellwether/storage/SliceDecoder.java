@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Decodes the slices of a [SliceEncoder], and passes their rows to a visitor, in order. Damaged
 /// slices cause an [IllegalArgumentException].
 public final class SliceDecoder {
-    /// The array for a long value is allocated when this part of it has arrived, so that a wrong
+    /// The array for a large value is allocated when this part of it has arrived, so that a wrong
     /// length takes little memory.
     private static final int TRUSTED_SHARE = 8;
 

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 public final class SliceEncoder {
     /// From this version of the state machine's rules on, a row may be longer than a frame. A value
     /// that is longer than a slice then follows its key in slices of its own.
-    static final int LONG_VALUES_VERSION = 5;
+    static final int LARGE_VALUES_VERSION = 5;
 
     private final View view;
     private final int sliceBytes;
     private final View.Visitor visitor;
     /// The rows that were read last.
     private @Nullable Slice current;
-    /// How much of their long value was returned.
+    /// How much of their large value was returned.
     private int valueAt;
 
     /// @param keys the number of rows that begin in these bytes
@@ -33,7 +33,7 @@ public final class SliceEncoder {
 
     /// @throws IllegalStateException after the last slice
     public Encoded next() {
-        if (current != null && valueAt < current.longValue().length()) {
+        if (current != null && valueAt < current.largeValue().length()) {
             var part = current.partOfValue(valueAt, sliceBytes);
             valueAt += part.length;
             return encoded(current, part, 0);
@@ -41,13 +41,13 @@ public final class SliceEncoder {
         var from = current == null ? Bytes.EMPTY : current.next();
         if (from == null) throw new IllegalStateException("all rows were encoded");
         var slice = Slice.read(view, from, sliceBytes, visitor);
-        boolean divides = view.metadata().version() >= LONG_VALUES_VERSION;
+        boolean divides = view.metadata().version() >= LARGE_VALUES_VERSION;
         current = slice;
-        valueAt = divides ? 0 : slice.longValue().length();
+        valueAt = divides ? 0 : slice.largeValue().length();
         return encoded(slice, divides ? slice.rows() : slice.whole(), slice.keys());
     }
 
     private Encoded encoded(Slice of, byte[] bytes, int keys) {
-        return new Encoded(bytes, keys, of.next() == null && valueAt == of.longValue().length());
+        return new Encoded(bytes, keys, of.next() == null && valueAt == of.largeValue().length());
     }
 }

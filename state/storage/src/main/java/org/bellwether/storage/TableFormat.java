@@ -57,7 +57,7 @@ public final class TableFormat {
         private final View tables;
         private @Nullable Head head;
         private @Nullable Bytes from = Bytes.EMPTY;
-        /// The rows of the last block, and how much of their long value was returned.
+        /// The rows of the last block, and how much of their large value was returned.
         private Slice block = END;
         private int valueAt;
         private boolean isComplete;
@@ -74,7 +74,7 @@ public final class TableFormat {
                 head = null;
                 return first;
             }
-            if (valueAt < block.longValue().length()) {
+            if (valueAt < block.largeValue().length()) {
                 var part = block.partOfValue(valueAt, BLOCK_BYTES);
                 valueAt += part.length;
                 return part;
@@ -89,15 +89,15 @@ public final class TableFormat {
             return begin(END);
         }
 
-        /// Returns a block up to its long value.
+        /// Returns a block up to its large value.
         private byte[] begin(Slice slice) {
             block = slice;
             valueAt = 0;
             var crc = new CRC32C();
             crc.update(slice.rows());
-            crc.update(slice.longValue().array());
+            crc.update(slice.largeValue().array());
             return ByteBuffer.allocate(BLOCK_HEADER_BYTES + slice.rows().length)
-                    .putInt(slice.rows().length + slice.longValue().length())
+                    .putInt(slice.rows().length + slice.largeValue().length())
                     .putInt((int) crc.getValue()).put(slice.rows()).array();
         }
     }

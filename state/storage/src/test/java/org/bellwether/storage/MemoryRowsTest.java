@@ -205,7 +205,7 @@ class MemoryRowsTest {
 
     /// The same object is returned, and released when the row is deleted.
     @Test
-    void longValueIsNotCopied() {
+    void largeValueIsNotCopied() {
         var key = Bytes.utf8("k");
         var row = row(1 << 20, 1);
         put(key, row);

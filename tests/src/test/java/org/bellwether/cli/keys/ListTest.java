@@ -38,7 +38,7 @@ class ListTest {
 
     /// The JSON library accepts only shorter strings.
     @Test
-    void longValuesAndControlCharactersArePrinted() {
+    void largeValuesAndControlCharactersArePrinted() {
         var value = "v".repeat(1 << 20);
         var page = parse(PAGE.formatted(value), false);
         assertEquals("a\\b\\x0a\t\\x01\"ä\n\\xffa\t" + value + "\n", page.lines());

@@ -27,7 +27,7 @@ final class RequestGenerator {
     /// One connection in so many sends the longest value, and one as many keys as a write takes.
     private static final int LARGEST_RARITY = 16;
     private static final List<Integer> REPETITIONS = List.of(1, 2, 2, 12, 12, 300, 5_000, 16_000);
-    private static final List<String> LONG_VALUES = List.of("v".repeat(9_000),
+    private static final List<String> LARGE_VALUES = List.of("v".repeat(9_000),
             "v".repeat(100_000), "\u00ff".repeat(1 << 20));
     private static final List<String> ODD_WORDS = List.of("", "\0", "-0", "nan", "1e4000", "\r\n",
             "-9223372036854775808", "18446744073709551616", "9".repeat(70_000), "*".repeat(70_000),
@@ -183,7 +183,7 @@ final class RequestGenerator {
             case "<target>" -> "target:" + random.nextInt(TARGETS);
             case "<value>" -> isMany || random.nextInt(3) > 0
                     ? "" + random.nextInt(pick(List.of(50, 100_000)))
-                    : pick(LONG_VALUES);
+                    : pick(LARGE_VALUES);
             case "<count>" -> "" + pick(List.of(1L, 30L, 20_000L, 3_000_000L, 1L << 31, 1L << 62));
             case "<index>" -> pick(List.of("", "-")) + word("<count>", isMany);
             case "<offset>" -> "" + pick(List.of(0, 1_000_000, 8_000_000, 33_000_000, 268_435_000));

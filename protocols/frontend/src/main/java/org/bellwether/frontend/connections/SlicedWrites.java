@@ -13,8 +13,9 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a long reply one slice per turn of the loop. Netty would copy or encrypt all of it at once. Waiting slices count as
-/// unsent bytes of the channel, so back-pressure works as for other replies.
+/// Sends a large reply one slice per turn of the loop. Netty would copy or encrypt all of it at
+/// once. Waiting slices count as unsent bytes of the channel, so back-pressure works as for other
+/// replies.
 public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
     /// Longer buffers are sent in slices.
     public static final int WHOLE_BYTES_MAX = 256 * 1024;
@@ -26,7 +27,8 @@ public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
 
     private SlicedWrites() {}
 
-    /// Called before a long reply is written. Connections without such replies have no such handler.
+    /// Called before a large reply is written. Connections without such replies have no such
+    /// handler.
     public static void addTo(Channel channel) {
         var pipeline = channel.pipeline();
         if (!channel.isActive() || pipeline.get(SlicedWrites.class) != null) return;

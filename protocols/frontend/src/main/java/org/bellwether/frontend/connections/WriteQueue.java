@@ -237,7 +237,8 @@ public final class WriteQueue {
             return client.holdBehind(this);
         }
 
-        /// A write that has memory for its own long value must not wait for more. Only one of them runs at a time.
+        /// A write that has memory for its own large value must not wait for more. Only one of them
+        /// runs at a time.
         @Override
         public boolean reserve(long valueBytes, Runnable reserved) {
             return lane.bytesMax == 0 || !(reply instanceof ReadCaller caller)

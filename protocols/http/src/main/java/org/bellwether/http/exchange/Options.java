@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record Options(Consistency consistency, Ack ack, Duration timeout, @Nullable Bytes key,
         @Nullable Duration ttl, boolean raw) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration LONG_VALUE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration LARGE_VALUE_TIMEOUT = Duration.ofSeconds(30);
     private static final Options DEFAULT = new Options(Consistency.LINEARIZABLE, Ack.QUORUM,
             TIMEOUT, null, null, false);
     private static final Map<String, TimeUnit> UNITS = Map.of("ms", TimeUnit.MILLISECONDS,
@@ -79,7 +79,7 @@ public record Options(Consistency consistency, Ack ack, Duration timeout, @Nulla
         return exchange.body().length() <= limits.valueBytesMax()
                 || exchange.target().hasParameter("timeout")
                         ? options
-                        : new Options(options.consistency, options.ack, LONG_VALUE_TIMEOUT,
+                        : new Options(options.consistency, options.ack, LARGE_VALUE_TIMEOUT,
                                 options.key, options.ttl, options.raw);
     }
 

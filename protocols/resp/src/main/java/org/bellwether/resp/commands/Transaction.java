@@ -81,8 +81,8 @@ final class Transaction implements ReplyFormat {
         this.database = session.database();
     }
 
-    /// Plans the next commands, and starts the transaction after the last one. A long one takes several
-    /// turns of the loop.
+    /// Plans the next commands, and starts the transaction after the last one. A large one takes
+    /// several turns of the loop.
     private void plan(List<RespRequest> queued, RespRequest exec) {
         var node = session.server().node();
         // `SELECT` counts for the plans after it, but for the connection only when its reply is written.

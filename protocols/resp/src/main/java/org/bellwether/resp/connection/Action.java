@@ -42,7 +42,7 @@ public sealed interface Action {
         boolean onlyReads(Session session, Arguments arguments);
 
         /// Whether a read may be sent again as a write: a function can be replaced by one that
-        /// writes, and only the leader runs a script that is long or lists keys.
+        /// writes, and only the leader runs a script that is slow or lists keys.
         boolean mayBecomeWrite(Session session);
     }
 

@@ -130,7 +130,7 @@ final class ConnectionPops {
             if (isPop) redelivery.onOverLimit();
             return program.asWrite(null);
         }
-        // A long transaction is planned in several turns, and can outlast its connection.
+        // A large transaction is planned in several turns, and can outlast its connection.
         if (connection.isOpen())
             running.put(request, new RunningPop(delivery, program::keptBytesIn));
         else

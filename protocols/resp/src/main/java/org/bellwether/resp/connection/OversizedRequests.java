@@ -33,11 +33,11 @@ final class OversizedRequests {
                 writeLimits.requestBytesMax() + NAME_BYTES, names -> mayBeLarge(table.find(names)));
     }
 
-    /// `SET` and its variants have an exception for their one long value instead.
+    /// `SET` and its variants have an exception for their one large value instead.
     private static boolean mayBeLarge(@Nullable ServedCommand command) {
         if (command == null) return false;
         byte[] name = command.name().getBytes(ISO_8859_1);
-        if (RequestParser.canBeLongValue(name, 2) || RequestParser.canBeLongValue(name, 3))
+        if (RequestParser.canBeLargeValue(name, 2) || RequestParser.canBeLargeValue(name, 3))
             return false;
         return command.action() instanceof Action.Reads || command.action() instanceof Action.Writes
                 || command.action() instanceof Action.RunsScript
@@ -58,17 +58,17 @@ final class OversizedRequests {
     private static Refusal.OverLimit excessOfLarge(ServedCommand command,
             ParseResult.TooLarge request,
             Limits limits) {
-        int length = request.longArgumentBytes();
+        int length = request.largeArgumentBytes();
         if (request.count() - 1 > limits.argumentsMax()) {
             return new Refusal.OverLimit("command", request.count() - 1, limits.argumentsMax(),
                     "arguments");
         }
-        if (length <= limits.valueBytesMax() || request.longArgument() < 0
+        if (length <= limits.valueBytesMax() || request.largeArgument() < 0
                 || !hasOnlyKeysAndValues(command)) {
             return new Refusal.OverLimit("command", request.bytes() - request.names().raw(0).length,
                     limits.requestBytesMax(), "bytes");
         }
-        return command.spec().isFixedKey(request.longArgument(), request.count())
+        return command.spec().isFixedKey(request.largeArgument(), request.count())
                 ? new Refusal.OverLimit(Subject.KEY, length, limits.keyBytesMax(), "bytes")
                 : new Refusal.OverLimit(Subject.VALUE, length, limits.valueBytesMax(), "bytes");
     }
@@ -81,18 +81,18 @@ final class OversizedRequests {
     private static Refusal.OverLimit excessOfUsual(ServedCommand command,
             ParseResult.TooLarge request,
             Limits limits) {
-        int length = request.longArgumentBytes();
-        if (request.longArgument() >= 0) {
+        int length = request.largeArgumentBytes();
+        if (request.largeArgument() >= 0) {
             boolean isPayload = command.rights().kind() == CommandKind.RESTORE
-                    && request.longArgument() > 1;
+                    && request.largeArgument() > 1;
             if (command.spec().keys().isEmpty() || command.is(CommandFlag.MOVABLEKEYS) || isPayload)
                 return new Refusal.OverLimit("argument", length, limits.respArgumentBytesMax(),
                         "bytes");
-            if (RequestParser.canBeLongValue(request.names().raw(0), request.longArgument())
+            if (RequestParser.canBeLargeValue(request.names().raw(0), request.largeArgument())
                     && length > Limits.STRING_BYTES_MAX)
                 return new Refusal.OverLimit(Subject.VALUE, length, Limits.STRING_BYTES_MAX,
                         "bytes");
-            return command.spec().isFixedKey(request.longArgument(), request.count())
+            return command.spec().isFixedKey(request.largeArgument(), request.count())
                     ? new Refusal.OverLimit(Subject.KEY, length, limits.keyBytesMax(), "bytes")
                     : new Refusal.OverLimit(Subject.VALUE, length, limits.valueBytesMax(), "bytes");
         }

@@ -167,7 +167,7 @@ public final class QueuedTransaction {
             throw new CommandError("ERR Command not allowed inside a transaction");
     }
 
-    /// The parser lets the long value of a `SET` pass, which a transaction cannot contain under
+    /// The parser lets the large value of a `SET` pass, which a transaction cannot contain under
     /// version 4 of the rules.
     private void requireShort(RespRequest request) {
         for (var argument : request.arguments().allBytes()) {

@@ -63,7 +63,7 @@ final class RequestReader {
         return parser.bytesToReserve() > 0;
     }
 
-    /// Whether a long value, a large request or a large transaction must wait for memory, which
+    /// Whether a large value, a large request or a large transaction must wait for memory, which
     /// this asks for.
     ///
     /// @param isNext whether all earlier requests are answered. They may need such memory themselves

@@ -13,12 +13,14 @@ public sealed interface ParseResult {
 
     /// A request that exceeds a limit. Its bytes were skipped, so the next request can follow.
     ///
-    /// @param names             the command's name, and the argument after it if that has arrived before the limit was exceeded
-    /// @param longArgument      the position of the first argument that is too long; -1 if there is none
-    /// @param longArgumentBytes its length
-    /// @param count             number of arguments, including the command's name
-    /// @param bytes             all arguments together
-    record TooLarge(Arguments names, int longArgument, int longArgumentBytes, int count,
+    /// @param names              the command's name, and the argument after it if that has arrived
+    ///                           before the limit was exceeded
+    /// @param largeArgument      the position of the first argument that is too long; -1 if there
+    ///                           is none
+    /// @param largeArgumentBytes its length
+    /// @param count              number of arguments, including the command's name
+    /// @param bytes              all arguments together
+    record TooLarge(Arguments names, int largeArgument, int largeArgumentBytes, int count,
             long bytes) implements ParseResult {}
 
     /// The start of the next request is unknown, so the connection must close after this error.

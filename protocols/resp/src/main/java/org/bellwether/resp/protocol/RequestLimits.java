@@ -12,7 +12,7 @@ import org.bellwether.api.Limits;
 /// @param unauthenticated  whether the client is not authenticated yet
 public record RequestLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax,
         int inlineBytesMax, int shortValueBytesMax, boolean unauthenticated) {
-    /// Creates limits without an exception for long values.
+    /// Creates limits without an exception for large values.
     public RequestLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax,
             int inlineBytesMax, boolean unauthenticated) {
         this(argumentsMax, argumentBytesMax, requestBytesMax, inlineBytesMax, Integer.MAX_VALUE,

@@ -62,14 +62,14 @@ public final class RequestParser {
     private int argumentsAnnounced;
     private int argumentsComplete;
     private long bytesAnnounced;
-    private int longValueBytes;
+    private int largeValueBytes;
     /// Memory to reserve for a request that is parsed under the limits of [#large]; otherwise 0.
     private int largeBytes;
     /// Whether the rest of the current request is skipped, because it exceeds a limit.
     private boolean skips;
     /// The position of the first argument that is too long, and its length; -1 if there is none.
-    private int longArgument = -1;
-    private int longArgumentBytes;
+    private int largeArgument = -1;
+    private int largeArgumentBytes;
 
     private byte[] argument = EMPTY;
     /// Negative until the header of the argument is complete.
@@ -137,14 +137,14 @@ public final class RequestParser {
     }
 
     /// Returns the memory that the connection must reserve before it reads more of a request: the
-    /// length of its long value, or how large a [large request][LargeRequests] can become. Returns 0
-    /// for other requests, and between requests.
+    /// length of its large value, or how large a [large request][LargeRequests] can become. Returns
+    /// 0 for other requests, and between requests.
     public int bytesToReserve() {
-        return argumentsAnnounced > 0 && !skips ? Math.max(longValueBytes, largeBytes) : 0;
+        return argumentsAnnounced > 0 && !skips ? Math.max(largeValueBytes, largeBytes) : 0;
     }
 
     /// Whether this argument is the value of `SET` or of one of its variants.
-    public static boolean canBeLongValue(byte[] command, int position) {
+    public static boolean canBeLargeValue(byte[] command, int position) {
         if (command.length > "psetex".length()) return false;
         return switch (new String(command, ISO_8859_1).toLowerCase(Locale.ROOT)) {
             case "set", "setnx", "getset" -> position == 2;
@@ -164,7 +164,7 @@ public final class RequestParser {
         if (count <= 0) return null;
         argumentsAnnounced = (int) count;
         bytesAnnounced = 0;
-        longValueBytes = 0;
+        largeValueBytes = 0;
         largeBytes = 0;
         return arguments(bytes, new byte[Math.min(argumentsAnnounced, INITIAL_ARGUMENTS)][], EMPTY);
     }
@@ -267,11 +267,11 @@ public final class RequestParser {
             return fail("expected '$', got '" + (char) (bytes[at] & 0xff) + "'");
         long announced = header(bytes);
         if (announced == INCOMPLETE) return null;
-        boolean isLongValue = announced > limits.shortValueBytesMax() && !skips
+        boolean isLargeValue = announced > limits.shortValueBytesMax() && !skips
                 && announced <= Limits.STRING_BYTES_MAX && argumentsComplete > 0
-                && canBeLongValue(all[0], argumentsComplete);
-        if (isLongValue) longValueBytes = (int) announced;
-        boolean tooLong = announced > limits.argumentBytesMax() && !isLongValue;
+                && canBeLargeValue(all[0], argumentsComplete);
+        if (isLargeValue) largeValueBytes = (int) announced;
+        boolean tooLong = announced > limits.argumentBytesMax() && !isLargeValue;
         if (announced < 0 || announced > SKIPPED_BYTES_MAX || tooLong && limits.unauthenticated()) {
             return fail(announced > 0 && limits.unauthenticated()
                     ? "unauthenticated bulk length"
@@ -280,12 +280,12 @@ public final class RequestParser {
         length = (int) announced;
         bytesAnnounced += length;
         arrived = 0;
-        boolean exceeds = tooLong || bytesAnnounced - longValueBytes > limits.requestBytesMax()
+        boolean exceeds = tooLong || bytesAnnounced - largeValueBytes > limits.requestBytesMax()
                 || argumentsComplete >= limits.argumentsMax();
         if (exceeds && !skips && acceptsAsLarge(all)) return null;
-        if (tooLong && longArgument < 0) {
-            longArgument = argumentsComplete;
-            longArgumentBytes = length;
+        if (tooLong && largeArgument < 0) {
+            largeArgument = argumentsComplete;
+            largeArgumentBytes = length;
         }
         skips |= exceeds;
         return null;
@@ -334,13 +334,13 @@ public final class RequestParser {
 
     private ParseResult tooLarge() {
         var names = arguments.length == 0 ? new byte[][]{EMPTY} : arguments;
-        var parsed = new ParseResult.TooLarge(Arguments.of(names), longArgument, longArgumentBytes,
+        var parsed = new ParseResult.TooLarge(Arguments.of(names), largeArgument, largeArgumentBytes,
                 argumentsAnnounced, bytesAnnounced);
         arguments = NO_ARGUMENTS;
         argumentsAnnounced = 0;
         argumentsComplete = 0;
         skips = false;
-        longArgument = -1;
+        largeArgument = -1;
         return parsed;
     }
 
@@ -356,7 +356,7 @@ public final class RequestParser {
         if (arrived > part.length) {
             int capacity = Math.max(Math.max(arrived, 2 * before), INITIAL_BYTES);
             // Copying many megabytes would take too long.
-            boolean isReserved = length == longValueBytes || largeBytes > 0;
+            boolean isReserved = length == largeValueBytes || largeBytes > 0;
             if (isReserved && before >= limits.shortValueBytesMax()) capacity = length;
             larger = Arrays.copyOf(part, Math.min(length, capacity));
         }

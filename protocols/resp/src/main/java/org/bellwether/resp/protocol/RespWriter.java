@@ -128,23 +128,23 @@ public final class RespWriter extends ReplyWriter {
     }
 
     private void append(byte[] bytes) {
-        if (bytes.length > COPIED_BYTES_MAX && isLong(bytes.length)) {
+        if (bytes.length > COPIED_BYTES_MAX && isLarge(bytes.length)) {
             extend(INITIAL_BYTES, bytes);
         } else {
             roomFor(bytes.length).writeBytes(bytes);
         }
     }
 
-    /// Only short replies are outside of the heap, where the node has little room. Long ones become a
-    /// composite buffer of arrays, which the connection sends in slices.
-    private boolean isLong(int moreBytes) {
+    /// Only short replies are outside of the heap, where the node has little room. Large ones
+    /// become a composite buffer of arrays, which the connection sends in slices.
+    private boolean isLarge(int moreBytes) {
         return !isOnHeap && pendingBytes() + moreBytes > DIRECT_BYTES_MAX;
     }
 
     /// A composite buffer would grow by megabytes if it were full.
     private ByteBuf roomFor(int bytes) {
         int needed = bytes + LINE_BYTES_MAX;
-        if (out().writableBytes() < needed && isLong(needed)) extend(needed + COPIED_BYTES_MAX);
+        if (out().writableBytes() < needed && isLarge(needed)) extend(needed + COPIED_BYTES_MAX);
         return out();
     }
 

@@ -33,7 +33,7 @@ public final class Monitors {
     /// When each node with a monitoring client has last said so.
     private final Map<NodeId, Long> nodes = new HashMap<>();
     private @Nullable FieldWriter unsent;
-    /// Volatile, because a long script reads it on another thread.
+    /// Volatile, because a slow script reads it on another thread.
     private volatile boolean isActive;
 
     public Monitors(NodeNotices notices, Executor loop) {

@@ -97,7 +97,7 @@ public final class ClientProgram implements PoppingProgram {
         var local = scripts.find(store, sha);
         if (local != null) scripts.onCarried(store, local);
         var text = local == null ? loadedTexts.get(sha) : local.text();
-        // A transaction may call one long script a thousand times.
+        // A transaction may call one large script a thousand times.
         boolean isRepeated = text != null && !sentTexts.add(sha);
         return new ProgramCode.Call(session.database(), arguments, sha, isRepeated ? null : text);
     }

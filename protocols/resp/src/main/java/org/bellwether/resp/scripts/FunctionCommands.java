@@ -160,7 +160,7 @@ public final class FunctionCommands {
 
     // Questions.
 
-    /// Lets a reply with many libraries wait for memory, as one with a long value does.
+    /// Lets a reply with many libraries wait for memory, as one with a large value does.
     private Action.Task withMemory(Action.Answer answer) {
         var task = whenCaughtUp(answer);
         return request -> {

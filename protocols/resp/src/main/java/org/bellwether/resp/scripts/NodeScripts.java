@@ -119,7 +119,7 @@ public final class NodeScripts {
         return changes;
     }
 
-    /// Lends an engine to a task. Any thread may call this: while a long script has one engine, the
+    /// Lends an engine to a task. Any thread may call this: while a slow script has one engine, the
     /// event loop gets another. The first call loads the interpreter.
     <T> T withEngine(Function<ScriptEngine, T> task) {
         var engine = idleEngine.getAndSet(null);

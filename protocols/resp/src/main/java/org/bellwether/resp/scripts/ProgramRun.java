@@ -121,7 +121,7 @@ final class ProgramRun implements ScriptContext {
         if (stepsLeft() < 0) throw ScriptStoppedException.steps(stepsMax());
     }
 
-    /// A script can pass one long string a thousand times.
+    /// A script can pass one large string a thousand times.
     void requireCommandFits(long argumentBytes) {
         int bytesMax = Math.max(bytesMax(), Limits.STRING_BYTES_MAX);
         if (argumentBytes > bytesMax)

@@ -9,7 +9,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 /// passed on without a copy.
 final class ScriptReplyBuffer extends ReplyWriter {
     private static final byte[] EMPTY = {};
-    /// Room for the lines behind a string, so that a long one is not copied for them.
+    /// Room for the lines behind a string, so that a large one is not copied for them.
     private static final int SPARE_BYTES = 32;
 
     /// An array from [#encoded] is full, so it is never written to.

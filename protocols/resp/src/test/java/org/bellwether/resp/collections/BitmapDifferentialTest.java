@@ -98,7 +98,7 @@ class BitmapDifferentialTest extends CollectionDifferential {
     }
 
     @Test
-    void oneBitOfALongStringCostsOnlyItsPiece() throws IOException {
+    void oneBitOfALargeStringCostsOnlyItsPiece() throws IOException {
         reset(2);
         assertSameLine("SETBIT k 268435455 1");
         // These calls would exceed the work of a transaction if each used the whole string.
@@ -125,7 +125,7 @@ class BitmapDifferentialTest extends CollectionDifferential {
 
     @Test
     @Tag("long")
-    void longStringsHaveTheBitsOfRedisAtTheEdgesOfTheirPieces() throws IOException {
+    void largeStringsHaveTheBitsOfRedisAtTheEdgesOfTheirPieces() throws IOException {
         reset(2);
         random = new SplittableRandom(1);
         for (int i = 0; i < 3_000; i++) {

@@ -25,7 +25,7 @@ class StringDifferentialTest extends CollectionDifferential {
     }
 
     @Test
-    void aLongStringBehavesAsInRedis() throws IOException {
+    void aLargeStringBehavesAsInRedis() throws IOException {
         reset(2);
         for (var line : List.of("SET k abc EX 1000", "SETRANGE k 1048574 xy", "APPEND k z",
                 "STRLEN k", "TYPE k", "OBJECT ENCODING k", "GETRANGE k 0 4", "GETRANGE k -5 -1",

@@ -47,8 +47,8 @@ public final class Conversation {
                 case ParseResult.Request(var arguments) -> heard.add(text(arguments));
                 case ParseResult.TooLarge large ->
                     heard.add("%s: argument %d of %d bytes; %d, %d bytes"
-                            .formatted(text(large.names()), large.longArgument(),
-                                    large.longArgumentBytes(), large.count(), large.bytes()));
+                            .formatted(text(large.names()), large.largeArgument(),
+                                    large.largeArgumentBytes(), large.count(), large.bytes()));
                 case ParseResult.ProtocolError(var reply) -> {
                     refused = true;
                     heard.add("-" + reply);

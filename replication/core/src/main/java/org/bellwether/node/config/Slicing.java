@@ -6,11 +6,11 @@ import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.node.loop.Loop;
 
-/// When work on collections is too much for one turn of the loop, and how a long entry is divided.
+/// When work on collections is too much for one turn of the loop, and how a slow entry is divided.
 ///
 /// @param loopSteps work that a command or a read may do on the loop, and after which an entry pauses
-/// @param sliceRows rows that a long entry may read in one turn
-/// @param sliceTime how long one turn waits for a long entry, by the real clock
+/// @param sliceRows rows that a slow entry may read in one turn
+/// @param sliceTime how long one turn waits for a slow entry, by the real clock
 /// @param pieceBytes the mutations of a large write go into the log in pieces of this size. From
 ///                   512 KiB on, an array takes a whole region of a small G1 heap
 public record Slicing(long loopSteps, int sliceRows, Duration sliceTime, int pieceBytes) {

@@ -11,7 +11,7 @@ import org.bellwether.raft.RandomSource;
 /// that a seed repeats a run.
 ///
 /// @param disk       runs calls of the log one after the other, outside the loop
-/// @param background runs long tasks one after the other, outside the loop: reading and writing
+/// @param background runs slow tasks one after the other, outside the loop: reading and writing
 ///                   whole tables
 /// @param urgent     the same for the tasks that writes wait for
 /// @param wallMillis the wall clock in milliseconds since 1970
@@ -19,7 +19,7 @@ import org.bellwether.raft.RandomSource;
 public record Platform(Loop loop, Executor disk, Executor background, Executor urgent,
         RandomSource random,
         LongSupplier wallMillis, Supplier<NodeId> ids) {
-    /// Creates a platform with one executor for all long tasks.
+    /// Creates a platform with one executor for all slow tasks.
     public Platform(Loop loop, Executor disk, Executor background, RandomSource random,
             LongSupplier wallMillis, Supplier<NodeId> ids) {
         this(loop, disk, background, background, random, wallMillis, ids);

@@ -9,7 +9,7 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.CollectionRow;
-import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +42,10 @@ final class MultiGet {
                     && !storage.isInMemory(machine.catalog().rowKey(database, key)))
                 return null;
             var row = machine.stored(database, key);
-            int longBytes = LongStrings.length(row);
-            if (longBytes != LongStrings.NONE) {
+            int largeBytes = LargeStrings.length(row);
+            if (largeBytes != LargeStrings.NONE) {
                 hasLongValue = true;
-                bytes += longBytes;
+                bytes += largeBytes;
             } else if (row == null || CollectionRow.isIn(row)) {
                 results.add(Result.Absent.ABSENT);
                 continue;
@@ -54,11 +54,11 @@ final class MultiGet {
                 bytes += row.value().length();
             }
             var refusal = caller.refusal(bytes);
-            // A read of long or many values waits for memory.
+            // A read of large or many values waits for memory.
             hasLongValue |= refusal != null && bytes > Limits.TURN_READ_BYTES;
             if (refusal != null && !(hasLongValue && refusal.isSafeToRetry())) return refusal;
         }
-        if (hasLongValue) return machine.withLongValues(bytes);
+        if (hasLongValue) return machine.withLargeValues(bytes);
         return new Outcome.Applied(new Result.Batch(results), machine.revision());
     }
 

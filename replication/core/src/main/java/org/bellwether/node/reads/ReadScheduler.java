@@ -105,7 +105,7 @@ final class ReadScheduler {
             outcome = lookUp(read, caller, false);
             if (outcome == null || hasFoundExpiredKey(0)) return false;
         }
-        if (isTooLongForLoop(read, outcome)) {
+        if (isTooSlowForLoop(read, outcome)) {
             readLong(read, new PendingRead(read, deadlines.nanosAfter(timeout), reply), outcome);
         } else {
             reply.accept(outcome);
@@ -122,9 +122,9 @@ final class ReadScheduler {
                 earlierAttempts);
     }
 
-    private static boolean isTooLongForLoop(Read.Plain read, Outcome outcome) {
+    private static boolean isTooSlowForLoop(Read.Plain read, Outcome outcome) {
         if (!(outcome instanceof Outcome.Refused(Refusal.OverLimit _))) return false;
-        return isQuery(read) || Machine.longValueBytes(outcome) > 0;
+        return isQuery(read) || Machine.largeValueBytes(outcome) > 0;
     }
 
     private static boolean isQuery(Read.Plain read) {
@@ -134,7 +134,7 @@ final class ReadScheduler {
 
     /// @param refused the outcome on the event loop
     private void readLong(Read.Plain plain, PendingRead read, Outcome refused) {
-        long bytes = Machine.longValueBytes(refused);
+        long bytes = Machine.largeValueBytes(refused);
         if (bytes == 0 || !held.await(read, bytes))
             background.readLong.accept(plain, read);
     }
@@ -300,7 +300,7 @@ final class ReadScheduler {
             background.readLong.accept(plain, read);
         } else {
             var found = read.rowsLoaded || readAhead.isInMemory(plain) ? lookUp(read, plain) : null;
-            if (found != null && isTooLongForLoop(plain, found)) {
+            if (found != null && isTooSlowForLoop(plain, found)) {
                 readLong(plain, read, found);
             } else if (found != null && hasFoundExpiredKey(read.attempts++)) {
                 held.delay(read, ExpiryWait.RETRY);

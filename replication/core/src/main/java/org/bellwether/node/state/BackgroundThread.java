@@ -10,7 +10,7 @@ import org.bellwether.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs long tasks, such as reading and writing whole tables, one at a time. The results arrive on
+/// Runs slow tasks, such as reading and writing whole tables, one at a time. The results arrive on
 /// the loop, unless the node has stopped.
 public final class BackgroundThread {
     private static final Logger log = LoggerFactory.getLogger(BackgroundThread.class);

@@ -49,7 +49,7 @@ public final class StateMaintenance {
     private final CommittedLog committedLog;
     private final TableComparisons comparisons;
     private final KeyScans scans;
-    private final LongReads longReads;
+    private final SlowReads slowReads;
     private final RangeScans rangeScans;
     private final Listings listings;
     private final FlushedKeys flushedKeys;
@@ -80,7 +80,7 @@ public final class StateMaintenance {
                 found -> divergence().suspectDamage(found));
         this.backups = new Backups(background);
         this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
-        this.longReads = new LongReads(state, background, context, loop);
+        this.slowReads = new SlowReads(state, background, context, loop);
         this.scans = new KeyScans(this::keyView, background, loop);
         this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
         this.rangeScans = new RangeScans(state, background, context, new RangeIndexer(
@@ -236,12 +236,12 @@ public final class StateMaintenance {
         if (read instanceof RangeRead)
             rangeScans.add(caller);
         else
-            longReads.add(read, caller);
+            slowReads.add(read, caller);
     }
 
-    /// Starts a long read that has waited for memory.
-    public void resumeLongReads() {
-        longReads.startNext();
+    /// Starts a slow read that has waited for memory.
+    public void resumeSlowReads() {
+        slowReads.startNext();
     }
 
     /// Reads a page of keys.
@@ -264,7 +264,7 @@ public final class StateMaintenance {
         listings.onHeartbeat(nowNanos);
         scans.onHeartbeat(nowNanos);
         flushedKeys.onHeartbeat(core, nowNanos);
-        longReads.onHeartbeat(nowNanos);
+        slowReads.onHeartbeat(nowNanos);
         rangeScans.onHeartbeat(nowNanos);
         source.expire(nowNanos);
         fetch.expire(nowNanos);
@@ -285,7 +285,7 @@ public final class StateMaintenance {
         eviction.reset();
         statistics.close();
         flushedKeys.close();
-        longReads.close(outcome);
+        slowReads.close(outcome);
         rangeScans.close(outcome);
         listings.close();
     }

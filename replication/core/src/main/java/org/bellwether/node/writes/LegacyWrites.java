@@ -25,7 +25,7 @@ public interface LegacyWrites {
     /// itself.
     Command inCurrentRules(Command command, Machine machine);
 
-    /// Whether the rules in effect can store a long value.
+    /// Whether the rules in effect can store a large value.
     boolean allowsUploads(Machine machine);
 
     /// Returns the refusal of a write that the leader's program may be unable to read; otherwise

@@ -18,7 +18,7 @@ import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.Write;
-import org.bellwether.node.state.LongWork;
+import org.bellwether.node.state.SlowWork;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.View;
@@ -32,7 +32,7 @@ final class OffLoopWrite implements WriteHost {
     final PendingWrite write;
     final Reservation memory;
     private final Layers layers;
-    private final LongWork<Done> thread;
+    private final SlowWork<Done> thread;
     private final TurnBudget budget;
     private long beganNanos;
     private int slices;
@@ -46,7 +46,7 @@ final class OffLoopWrite implements WriteHost {
     OffLoopWrite(PendingWrite write, Layers layers, Slicing slicing, Reservation memory) {
         this.write = write;
         this.layers = layers;
-        this.thread = new LongWork<>(layers, slicing);
+        this.thread = new SlowWork<>(layers, slicing);
         this.budget = thread.budget().withMemory(bytes -> memory.tryResize(decodedBytes + bytes));
         this.memory = memory;
     }
@@ -92,7 +92,7 @@ final class OffLoopWrite implements WriteHost {
         if (!memory.tryResize(decodedBytes)) throw new TurnOverException();
     }
 
-    /// See [LongWork#runSlice].
+    /// See [SlowWork#runSlice].
     @Nullable
     Done runSlice() {
         slices++;
@@ -100,7 +100,7 @@ final class OffLoopWrite implements WriteHost {
     }
 
     /// Whether the write has needed more than one slice, and the turn that takes the result.
-    boolean wasLong() {
+    boolean wasSlow() {
         return slices > 2;
     }
 

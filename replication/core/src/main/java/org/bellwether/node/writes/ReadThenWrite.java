@@ -73,7 +73,7 @@ final class ReadThenWrite implements PatientCaller {
 
     @Override
     public void accept(Outcome outcome) {
-        if (Machine.longValueBytes(outcome) > 0
+        if (Machine.largeValueBytes(outcome) > 0
                 && (!(request.reply instanceof WriteCaller caller) || caller.holdLaterWrites())) {
             read();
         } else {

@@ -423,7 +423,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     private void finish(OffLoopWrite slow, OffLoopWrite.Done done) {
         if (mustWaitForMemory(done.entry(), ExecutedWrites.NONE)) return;
         becomeIdle();
-        expectsSlowScript = slow.wasLong() && slow.write.command.isProgram;
+        expectsSlowScript = slow.wasSlow() && slow.write.command.isProgram;
         var executed = new ExecutedWrites();
         if (endExecution(done.entry(), slow.write, done.outcome(), executed, space.hasRoom()))
             append(done.entry(), executed);

@@ -179,7 +179,7 @@ class EvictionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"allkeys-lru", "noeviction"})
-    void aLongValueCountsOnlyOnceAKeyHasIt(String policy) {
+    void aLargeValueCountsOnlyOnceAKeyHasIt(String policy) {
         var keys = keys("page:", 900);
         var value = Bytes.wrap(new byte[8 << 20]);
         set(Setting.MAXMEMORY_POLICY, policy);

@@ -91,13 +91,13 @@ public final class ChangeNotifier {
     /// Reports a change to the followers that know only the plain values of database 0.
     public void addChange(Kind kind, Location key, Revision at, @Nullable Versioned after) {
         if (interest != Interest.VALUES || key.database() != 0 || key.key().isEmpty()) return;
-        boolean isLong = LongStrings.length(after) != LongStrings.NONE;
-        boolean isCollection = !isLong && CollectionRow.isIn(after);
+        boolean isLarge = LargeStrings.length(after) != LargeStrings.NONE;
+        boolean isCollection = !isLarge && CollectionRow.isIn(after);
         // The collection may have replaced a plain value.
         if (isCollection && kind != Kind.RENAMED_TO && kind != Kind.COPIED_TO) return;
         // Each small edit of a large value leaves a copy of it here.
-        if (after != null && !isLong && !isCollection) valueBytes += after.value().length();
-        boolean omitsValue = isLong || valueBytes > VALUE_BYTES_MAX;
+        if (after != null && !isLarge && !isCollection) valueBytes += after.value().length();
+        boolean omitsValue = isLarge || valueBytes > VALUE_BYTES_MAX;
         var change = isCollection
                 ? new KeyChange(Kind.DELETED, key.key(), at, null)
                 : new KeyChange(kind, key.key(), at,

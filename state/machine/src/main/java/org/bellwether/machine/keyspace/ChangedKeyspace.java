@@ -492,12 +492,12 @@ public final class ChangedKeyspace implements Keyspace {
             var row = catalog.databaseOf(rowKey) == 0
                     && catalog.histories.records(catalog.keyOf(rowKey)) ? rows.get(rowKey) : null;
             if (row != null)
-                bytes += rowKey.length() + Math.max(row.value().length(), LongStrings.length(row));
+                bytes += rowKey.length() + Math.max(row.value().length(), LargeStrings.length(row));
         }
         return rowKeys;
     }
 
-    /// Reads a long string for the history, before a command changes its blocks.
+    /// Reads a large string for the history, before a command changes its blocks.
     ///
     /// @param row that the command will replace
     public void holdItemBefore(Location at, @Nullable Versioned row) {

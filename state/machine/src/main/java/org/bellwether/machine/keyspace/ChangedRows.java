@@ -58,7 +58,7 @@ final class ChangedRows {
     private long touchedBytes;
     private long writes;
     private long changedBytes;
-    /// The same with the gaps behind long values in the heap.
+    /// The same with the gaps behind large values in the heap.
     private long heapBytes;
     private int rowsMax = Integer.MAX_VALUE;
     private long changedBytesMax = Long.MAX_VALUE;
@@ -263,7 +263,7 @@ final class ChangedRows {
     private Row asRecent(long id, Row row) {
         if (recentBlocks.length == 0) recentBlocks = new Row[RECENT_BLOCKS];
         row.blockId = id;
-        // A long block would hold memory that nothing counts.
+        // A large block would hold memory that nothing counts.
         recentBlocks[slotOf(id)] = length(row.now) <= Tree.BLOCK_BYTES_MAX ? row : null;
         return row;
     }
@@ -299,7 +299,8 @@ final class ChangedRows {
         addedBlocks += Math.ceilDiv(bytes.length, Tree.BLOCK_BYTES_MAX);
     }
 
-    /// Returns the number of new blocks. A long one counts several times, as it does for [Garbage].
+    /// Returns the number of new blocks. A large one counts several times, as it does for
+    /// [Garbage].
     long addedBlocks() {
         return addedBlocks;
     }

@@ -34,7 +34,7 @@ final class Garbage {
         return ids;
     }
 
-    /// @param blocksMax a long block counts several times
+    /// @param blocksMax a large block counts several times
     static void remove(Keyspace keyspace, ChangedRows rows, long blocksMax) {
         var ids = new ArrayDeque<Long>();
         long removed = 0;

@@ -51,7 +51,7 @@ final class HistoryWriter {
         private final List<WatchEvent> events = new ArrayList<>();
         /// The changes of strings that one write has created and deleted.
         private final Set<HistoryPosition> cancelled = new HashSet<>();
-        /// The long strings of one command, as they were before it.
+        /// The large strings of one command, as they were before it.
         private final Map<Bytes, Item> held = new HashMap<>();
         /// Those of its first change's route.
         private final KeySelector keys;

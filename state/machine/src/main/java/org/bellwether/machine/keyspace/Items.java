@@ -18,18 +18,18 @@ public final class Items {
     }
 
     /// @param row           of a key in database 0
-    /// @param valueBytesMax a long string above this size is not assembled
+    /// @param valueBytesMax a large string above this size is not assembled
     public static Item of(Keyspace keyspace, Bytes key, Versioned row, int valueBytesMax) {
         var shown = Objects.requireNonNull(keyspace.shown(row));
         int bytes = row.value().length();
         if (CollectionRow.isIn(row)) {
-            bytes = LongStrings.length(row);
-            if (bytes == LongStrings.NONE) {
+            bytes = LargeStrings.length(row);
+            if (bytes == LargeStrings.NONE) {
                 return new Item(key, shown, Traits.NONE,
                         CollectionRow.decode(row.value()).type().redisName(), 0);
             }
             if (bytes <= valueBytesMax) {
-                shown = new Versioned(LongStrings.read(keyspace, row), shown.created(),
+                shown = new Versioned(LargeStrings.read(keyspace, row), shown.created(),
                         shown.modified(), shown.version(), shown.expires());
             }
         }
@@ -37,8 +37,8 @@ public final class Items {
                 Item.STRING, bytes);
     }
 
-    /// Whether the row has a plain value, long or not.
+    /// Whether the row has a plain value, large or not.
     public static boolean isString(Versioned row) {
-        return !CollectionRow.isIn(row) || LongStrings.length(row) != LongStrings.NONE;
+        return !CollectionRow.isIn(row) || LargeStrings.length(row) != LargeStrings.NONE;
     }
 }

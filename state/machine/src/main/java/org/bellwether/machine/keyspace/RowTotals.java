@@ -64,7 +64,7 @@ public final class RowTotals {
     }
 
     private static int uploadedBytes(@Nullable Versioned row) {
-        return row == null ? 0 : LongStrings.length(row);
+        return row == null ? 0 : LargeStrings.length(row);
     }
 
     private static int expires(@Nullable Versioned row) {

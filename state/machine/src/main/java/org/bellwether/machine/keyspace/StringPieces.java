@@ -3,8 +3,8 @@ package org.bellwether.machine.keyspace;
 import java.util.Arrays;
 import org.bellwether.machine.tree.Tree;
 
-/// The bytes of a long string in a [Tree]; see `docs/formats.md`. The key of an element is the number of its piece. Missing
-/// bytes and missing pieces count as zeros.
+/// The bytes of a large string in a [Tree]; see `docs/formats.md`. The key of an element is the
+/// number of its piece. Missing bytes and missing pieces count as zeros.
 public final class StringPieces {
     /// A change of one bit rewrites a piece, so pieces are small.
     public static final int PIECE_BYTES = 16 * 1024;

@@ -7,8 +7,8 @@ import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
-/// The pieces of a long string that no key has yet. They form the same tree as under a key, in a row of their own. That row
-/// expires, so the cluster removes the pieces of a writer that has died.
+/// The pieces of a large string that no key has yet. They form the same tree as under a key, in a
+/// row of their own. That row expires, so the cluster removes the pieces of a writer that has died.
 public final class UploadedPieces {
     /// An unfinished upload expires this long after its last piece.
     private static final long KEPT_MILLIS = 30_000;
@@ -20,9 +20,9 @@ public final class UploadedPieces {
     public static boolean add(ChangedKeyspace keyspace, Upload.Piece piece) {
         var rowKey = RowKeys.ofUpload(piece.id());
         var before = keyspace.row(rowKey);
-        int length = before == null ? 0 : LongStrings.length(before);
+        int length = before == null ? 0 : LargeStrings.length(before);
         if (piece.offset() > length) return false;
-        var row = LongStrings.write(keyspace, before, piece.offset(), piece.content());
+        var row = LargeStrings.write(keyspace, before, piece.offset(), piece.content());
         keyspace.rows().put(rowKey, new Versioned(row, Revision.NONE, Revision.NONE,
                 COLLECTION_VERSION, keyspace.now().deadlineIn(KEPT_MILLIS)));
         return true;
@@ -30,7 +30,7 @@ public final class UploadedPieces {
 
     /// Whether the pieces have this length together.
     public static boolean areComplete(Keyspace keyspace, UUID id, int length) {
-        return LongStrings.length(keyspace.row(RowKeys.ofUpload(id))) == length;
+        return LargeStrings.length(keyspace.row(RowKeys.ofUpload(id))) == length;
     }
 
     /// Deletes the row, and returns its [CollectionRow] for a key; null if there is no row.

@@ -14,8 +14,8 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeptMembers;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.KnownQueueRows;
+import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.machine.keyspace.LeaseRow;
-import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.keyspace.QueueRow;
 import org.bellwether.machine.keyspace.ScriptPages;
@@ -154,7 +154,7 @@ public final class KeyMutator {
 
     private boolean put(Mutation.Put put, Traits traits) {
         var value = put.inPieces() && !keyspace.now().isPast(put.deadline())
-                ? new RowValue(LongStrings.store(keyspace, put.value()), true)
+                ? new RowValue(LargeStrings.store(keyspace, put.value()), true)
                 : new RowValue(put.value(), false);
         return set(put.key(), value, put.deadline(), put.setsExpiry(), traits);
     }

@@ -49,7 +49,7 @@ public sealed interface Mutation {
     // Strings, and keys of any type. They get the revision of the next `Advance`.
 
     /// @param setsExpiry whether the deadline is new, and so has an event
-    /// @param inPieces   whether the value is stored as a long string
+    /// @param inPieces   whether the value is stored as a large string
     record Put(Location key, Bytes value, long deadline, boolean setsExpiry,
             boolean inPieces) implements Direct, OfKey {}
 

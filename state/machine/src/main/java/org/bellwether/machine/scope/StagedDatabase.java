@@ -80,7 +80,8 @@ public final class StagedDatabase {
         return collection;
     }
 
-    // Strings. A long one is a collection of `StringPieces`; `StringValue` reads and changes parts of both kinds.
+    // Strings. A large one is a collection of `StringPieces`; `StringValue` reads and changes parts
+    // of both kinds.
 
     /// Returns the whole value; null if the key is absent.
     ///

@@ -17,7 +17,7 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.KeyNote;
 import org.bellwether.machine.keyspace.Keyspace;
-import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.machine.keyspace.QueueRow;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.TakenElements;
@@ -256,7 +256,7 @@ final class StagedKeys {
         }
         if (!isChanged || !to.notifier().isCollecting()) return isChanged;
         boolean wasString = slot.before != null && (!CollectionRow.isIn(slot.before)
-                || LongStrings.length(slot.before) != LongStrings.NONE);
+                || LargeStrings.length(slot.before) != LargeStrings.NONE);
         boolean isString = slot.type() == ValueType.STRING;
         if (wasString || isString) {
             var after = isString ? to.stored(at.database(), at.key()) : null;

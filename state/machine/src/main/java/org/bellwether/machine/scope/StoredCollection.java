@@ -90,7 +90,8 @@ public final class StoredCollection {
         timer = deadline;
     }
 
-    /// Whether the key is deleted. As in Redis, a stream can be empty. A long string of zeros has no pieces.
+    /// Whether the key is deleted. As in Redis, a stream can be empty. A large string of zeros has
+    /// no pieces.
     boolean isGone() {
         return tree.size() == 0 && type != ValueType.STREAM && type != ValueType.STRING;
     }

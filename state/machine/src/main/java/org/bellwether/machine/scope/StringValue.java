@@ -67,8 +67,9 @@ public final class StringValue {
         return pieces == null ? row.length : (int) pieces.number(StringPieces.LENGTH);
     }
 
-    /// Returns a new array with `length` bytes from an offset on. Bytes behind the string's end are zeros. Each read of a long
-    /// string copies at least one piece, so a loop should read [StringPieces#PIECE_BYTES] at a time.
+    /// Returns a new array with `length` bytes from an offset on. Bytes behind the string's end are
+    /// zeros. Each read of a large string copies at least one piece, so a loop should read
+    /// [StringPieces#PIECE_BYTES] at a time.
     public byte[] read(long offset, int length) {
         Objects.checkIndex(offset, Long.MAX_VALUE);
         scope.work().addBytes(length);
@@ -106,7 +107,7 @@ public final class StringValue {
             pieces.markChanged();
     }
 
-    /// Appends zeros if the string is shorter than this. In a long string they take no space.
+    /// Appends zeros if the string is shorter than this. In a large string they take no space.
     ///
     /// @throws RefusalException if the length exceeds [Limits#STRING_BYTES_MAX]
     public void growTo(long length) {

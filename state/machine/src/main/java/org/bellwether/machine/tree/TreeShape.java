@@ -103,7 +103,7 @@ final class TreeShape {
         return blocks;
     }
 
-    /// A long element gets a leaf of its own, so it is not copied when its neighbours change.
+    /// A large element gets a leaf of its own, so it is not copied when its neighbours change.
     private boolean isTooLarge(Block block) {
         return block.length() > bytesMax && block.count() >= 2 * countMin(block.level());
     }

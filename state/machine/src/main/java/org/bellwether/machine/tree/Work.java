@@ -68,7 +68,8 @@ public final class Work {
         budget.requireMemory(bytes);
     }
 
-    /// Counts blocks or a long string. They draw on the node's memory, but are no part of the command's limit.
+    /// Counts blocks or a large string. They draw on the node's memory, but are no part of the
+    /// command's limit.
     ///
     /// @param bytes negative if some were dropped
     public void holdBlocks(long bytes) {

@@ -154,7 +154,7 @@ public final class BitmapCommands {
     }
 
     /// Returns the positions of the keys to combine. Repeats that cannot change the result are left
-    /// out, so that a short request cannot read one long string for minutes.
+    /// out, so that a short request cannot read one large string for minutes.
     private static BitSet neededSources(Invocation call, Operator operator) {
         var needed = new BitSet();
         needed.set(operator.singlesOutFirst() ? 4 : 3, call.count());

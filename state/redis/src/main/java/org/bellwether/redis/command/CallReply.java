@@ -17,14 +17,14 @@ public final class CallReply extends ReplyWriter {
     /// A type, a number of 20 characters, and a line end.
     private static final int LINE_BYTES_MAX = 23;
     /// The first longer string of a reply does not count as [held][Work#hold].
-    private static final int LONG_STRING_BYTES = 4 << 20;
+    private static final int LARGE_STRING_BYTES = 4 << 20;
 
     private final boolean isResp3;
     private final Work work;
     private final int bytesMax;
     private byte[] bytes = new byte[INITIAL_BYTES + LINE_BYTES_MAX];
     private int length;
-    private boolean hasLongString;
+    private boolean hasLargeString;
 
     /// @param bytesMax the last string may exceed it
     CallReply(boolean isResp3, Work work, int bytesMax) {
@@ -44,9 +44,9 @@ public final class CallReply extends ReplyWriter {
         requireRoom(value.length);
         work.addBytes(value.length);
         line(type, value.length);
-        if (value.length > LONG_STRING_BYTES && !hasLongString) {
+        if (value.length > LARGE_STRING_BYTES && !hasLargeString) {
             // One element of any length must fit into a reply, on the smallest heap too.
-            hasLongString = true;
+            hasLargeString = true;
             work.holdBlocks(value.length);
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length, length + value.length + 2));
         }
@@ -148,7 +148,7 @@ public final class CallReply extends ReplyWriter {
     private void reserve(int more) {
         if (length + more <= bytes.length) return;
         int fullBytes = bytesMax + LINE_BYTES_MAX;
-        int capacity = Math.max(length + more, bytes.length < fullBytes && !hasLongString
+        int capacity = Math.max(length + more, bytes.length < fullBytes && !hasLargeString
                 ? Math.min(2 * bytes.length, fullBytes)
                 : bytes.length + bytes.length / 8);
         // The reply exists twice while it is copied.

@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;
-import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.TreeReader;
@@ -28,7 +28,7 @@ public record RawValue(Keyspace keyspace, Versioned row, @Nullable CollectionRow
     }
 
     byte[] string() {
-        return (collection == null ? row.value() : LongStrings.read(keyspace, row)).array();
+        return (collection == null ? row.value() : LargeStrings.read(keyspace, row)).array();
     }
 
     TreeReader tree() {

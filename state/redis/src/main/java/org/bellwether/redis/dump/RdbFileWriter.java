@@ -95,7 +95,7 @@ public final class RdbFileWriter {
         writeString(key.array());
     }
 
-    /// A long string is not copied whole.
+    /// A large string is not copied whole.
     private void writeString(byte[] string) {
         out.writeNumber(string.length);
         int at = 0;

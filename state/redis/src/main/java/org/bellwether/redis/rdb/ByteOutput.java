@@ -51,7 +51,7 @@ final class ByteOutput {
     }
 
     private void reserve(int more) {
-        // The spare bytes let a footer follow a long string without another copy.
+        // The spare bytes let a footer follow a large string without another copy.
         if (more > bytes.length - length)
             bytes = Arrays.copyOf(bytes, Math.max(length + more + INITIAL_BYTES, 2 * length));
     }

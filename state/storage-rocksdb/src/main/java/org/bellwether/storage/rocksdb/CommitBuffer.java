@@ -27,7 +27,7 @@ final class CommitBuffer {
 
     private boolean replacesAll;
     private final FlatRows rows = new FlatRows();
-    private final LongRows longRows = new LongRows();
+    private final LargeRows largeRows = new LargeRows();
     private final SortedMap<ExpiryRow, Boolean> expiries = new TreeMap<>();
     private CommitMetadata metadata = CommitMetadata.NONE;
     private long expiriesBytes;
@@ -42,7 +42,7 @@ final class CommitBuffer {
             var key = change.key();
             var value = change.value();
             rows.put(key, value);
-            longRows.add(change);
+            largeRows.add(change);
             growth += (value == null ? 0 : 1) - (change.before() == null ? 0 : 1);
             long was = change.before() == null ? Versioned.NEVER : change.before().expires();
             long is = value == null ? Versioned.NEVER : value.expires();
@@ -153,7 +153,7 @@ final class CommitBuffer {
     private void copyRows(Batch to, int fromRank, int endRank) {
         var order = rows.order();
         for (int rank = fromRank; rank < endRank; rank++)
-            rows.copy(order.place(rank), to, splitsLongRows());
+            rows.copy(order.place(rank), to, splitsLargeRows());
     }
 
     private void copyEnd(Batch to, int fromRank) {
@@ -164,11 +164,11 @@ final class CommitBuffer {
             else
                 to.delete(Rows.expiry(expiry));
         });
-        if (splitsLongRows()) longRows.copyParts(to);
+        if (splitsLargeRows()) largeRows.copyParts(to);
     }
 
-    private boolean splitsLongRows() {
-        return metadata.version() >= LongRows.RULES_VERSION;
+    private boolean splitsLargeRows() {
+        return metadata.version() >= LargeRows.RULES_VERSION;
     }
 
     Merged.Source<Bytes, Versioned> rowsFrom(Bytes key) {

@@ -172,7 +172,7 @@ final class Database {
             var row = db.get(Rows.key(key));
             long ended = System.nanoTime();
             slowDiskDetector.record(ended - begun, ended);
-            return row == null ? null : LongRows.read(db, ofParts, () -> key, row);
+            return row == null ? null : LargeRows.read(db, ofParts, () -> key, row);
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read from the tables", failed);
         }
@@ -382,9 +382,9 @@ final class Database {
         db.put(writing, Rows.expiry(expiry), NOTHING);
     }
 
-    /// Adds the parts of a long row, for a restore.
+    /// Adds the parts of a large row, for a restore.
     void putParts(Bytes key, Versioned row) throws RocksDBException {
-        var parts = new LongRows();
+        var parts = new LargeRows();
         parts.add(new Change(key, null, row));
         if (!FileBatch.ingest(parts::copyParts, db, place.path(), options))
             throw new StorageFullException("cannot restore a long value: no space left");

@@ -92,13 +92,13 @@ final class FlatRows {
         return records.value(place);
     }
 
-    /// @param splits whether one of the [LongRows] leaves only its head
+    /// @param splits whether one of the [LargeRows] leaves only its head
     void copy(int place, Batch to, boolean splits) {
         var row = records.isShared(place) ? records.value(place) : null;
         if (row == null) {
             records.copy(place, to);
-        } else if (splits && LongRows.isLong(row)) {
-            to.put(Rows.key(records.key(place)), LongRows.head(row));
+        } else if (splits && LargeRows.isLarge(row)) {
+            to.put(Rows.key(records.key(place)), LargeRows.head(row));
         } else {
             to.putRow(records.key(place), row);
         }

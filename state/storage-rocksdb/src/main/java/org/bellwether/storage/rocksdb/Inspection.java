@@ -83,7 +83,7 @@ public record Inspection(CommitMetadata metadata, Bytes origin, List<String> fin
             for (rows.seek(Rows.key(Bytes.EMPTY)); rows.isValid() && Rows.isKey(rows.key()); rows
                     .next())
                 sum.add(Rows.key(rows.key()),
-                        LongRows.read(db, reading, () -> Rows.key(rows.key()), rows.value()));
+                        LargeRows.read(db, reading, () -> Rows.key(rows.key()), rows.value()));
             rows.status();
         }
         return sum.checksum();

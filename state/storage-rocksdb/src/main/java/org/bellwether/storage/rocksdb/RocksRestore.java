@@ -34,7 +34,7 @@ final class RocksRestore implements Restore {
     private long partBytes;
     private @Nullable Bytes last;
     private @Nullable Database database;
-    private boolean splitsLongRows;
+    private boolean splitsLargeRows;
     private boolean finishing;
     private boolean finished;
     private boolean ended;
@@ -54,7 +54,7 @@ final class RocksRestore implements Restore {
 
     @Override
     public synchronized void setRulesVersion(int version) {
-        splitsLongRows = version >= LongRows.RULES_VERSION;
+        splitsLargeRows = version >= LargeRows.RULES_VERSION;
     }
 
     @Override
@@ -66,9 +66,9 @@ final class RocksRestore implements Restore {
         try {
             var into = part;
             if (into == null || partBytes >= PART_BYTES) into = nextPart();
-            boolean isSplit = splitsLongRows && LongRows.isLong(value);
+            boolean isSplit = splitsLargeRows && LargeRows.isLarge(value);
             if (isSplit) database().putParts(key, value);
-            var row = isSplit ? LongRows.head(value) : Rows.value(value);
+            var row = isSplit ? LargeRows.head(value) : Rows.value(value);
             into.put(Rows.key(key), row);
             partBytes += key.length() + row.length;
             if (value.expires() != Versioned.NEVER)

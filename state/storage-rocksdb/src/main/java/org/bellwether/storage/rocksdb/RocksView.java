@@ -116,7 +116,7 @@ final class RocksView implements View {
             for (var generation : state.backlog)
                 if (generation.determines(key)) return generation.get(key);
             var row = database.db().get(reading, Rows.key(key));
-            return row == null ? null : LongRows.read(database.db(), reading, () -> key, row);
+            return row == null ? null : LargeRows.read(database.db(), reading, () -> key, row);
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read from the tables", failed);
         } finally {
@@ -131,7 +131,7 @@ final class RocksView implements View {
 
     private Function<byte[], Versioned> values(RocksIterator rows, ReadOptions reading) {
         Supplier<Bytes> key = () -> Rows.key(rows.key());
-        return row -> LongRows.read(database.db(), reading, key, row);
+        return row -> LargeRows.read(database.db(), reading, key, row);
     }
 
     private void release() {

@@ -104,7 +104,7 @@ final class RowRecords implements FlatRecords {
     static int size(Bytes key, @Nullable Versioned value) {
         int valueBytes = value == null
                 ? 0
-                : BatchRecord.stringBytes(isLong(value) ? Integer.BYTES : Rows.valueBytes(value));
+                : BatchRecord.stringBytes(isLarge(value) ? Integer.BYTES : Rows.valueBytes(value));
         return aligned(1 + BatchRecord.stringBytes(Rows.keyBytes(key)) + valueBytes);
     }
 
@@ -112,7 +112,7 @@ final class RowRecords implements FlatRecords {
         return length + (1 << ALIGNMENT_BITS) - 1 >> ALIGNMENT_BITS << ALIGNMENT_BITS;
     }
 
-    private static boolean isLong(Versioned value) {
+    private static boolean isLarge(Versioned value) {
         return value.value().length() >= SHARED_BYTES_MIN;
     }
 
@@ -121,7 +121,7 @@ final class RowRecords implements FlatRecords {
         int place = place(chunk, filled[chunk]);
         filled[chunk] += size(key, value);
         var to = ByteBuffer.wrap(bytes(place)).position(at(place));
-        if (value != null && isLong(value)) {
+        if (value != null && isLarge(value)) {
             writeKey(to.put(SHARED), key);
             to.put((byte) Integer.BYTES).putInt(shared.add(value));
         } else {
@@ -155,7 +155,7 @@ final class RowRecords implements FlatRecords {
             shared.set(sharedNumber(place), value);
             return true;
         }
-        if (isRemoval(place) || isLong(value)) return false;
+        if (isRemoval(place) || isLarge(value)) return false;
         int from = keyEnd(place);
         if (aligned(from + BatchRecord.stringBytes(Rows.valueBytes(value))) != aligned(end(place)))
             return false;

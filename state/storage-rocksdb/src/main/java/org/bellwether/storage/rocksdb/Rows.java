@@ -72,7 +72,7 @@ final class Rows {
                 .put(key.array()).array();
     }
 
-    /// Returns the start of the rows with the parts of a [long value][LongRows].
+    /// Returns the start of the rows with the parts of a [large value][LargeRows].
     static Bytes partsOf(Bytes key) {
         return Bytes.wrap(ByteBuffer.allocate(1 + Integer.BYTES + key.length()).put(PART)
                 .putInt(key.length()).put(key.array()).array());

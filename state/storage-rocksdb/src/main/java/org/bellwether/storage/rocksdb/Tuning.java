@@ -38,7 +38,7 @@ final class Tuning implements AutoCloseable {
     /// [#KEYS_PER_RESTART] in a block is stored as a whole.
     private static final int BLOCK_BYTES = 8 << 10;
     /// A row that does not fit begins a new block, even if this much of the old one stays free.
-    /// Otherwise each read of a short row would load the megabytes of a long neighbour.
+    /// Otherwise each read of a small row would load the megabytes of a large neighbour.
     private static final int BLOCK_FREE_PERCENT_MAX = 99;
     private static final int INDEX_BLOCK_BYTES = 16 << 10;
     private static final int KEYS_PER_RESTART = 16;

@@ -88,7 +88,7 @@ class RowCacheTest {
         return new Versioned(Bytes.wrap(new byte[bytes]), Revision.NONE, new Revision(at), 1);
     }
 
-    /// Short and long rows, separately and together.
+    /// Small and large rows, separately and together.
     @Test
     void cacheStaysWithinItsLimit() {
         var random = new SplittableRandom(12);

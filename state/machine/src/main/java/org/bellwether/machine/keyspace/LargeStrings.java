@@ -7,7 +7,7 @@ import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and makes the rows of keys whose string is a tree of [StringPieces].
-public final class LongStrings {
+public final class LargeStrings {
     /// The result of [#length] for other rows.
     public static final int NONE = -1;
 
@@ -17,9 +17,9 @@ public final class LongStrings {
     /// Blocks are kept for one slice at a time, so that the value is not in memory twice.
     private static final int SLICE_BYTES = 16 * StringPieces.PIECE_BYTES;
 
-    private LongStrings() {}
+    private LargeStrings() {}
 
-    /// Returns the length of the long string in a stored row, or [#NONE].
+    /// Returns the length of the large string in a stored row, or [#NONE].
     public static int length(@Nullable Versioned row) {
         if (row == null || !CollectionRow.isIn(row)) return NONE;
         var collection = CollectionRow.decode(row.value());
@@ -40,12 +40,12 @@ public final class LongStrings {
         return Bytes.wrap(bytes);
     }
 
-    /// Adds the blocks of a long string, and returns its [CollectionRow] for a key.
+    /// Adds the blocks of a large string, and returns its [CollectionRow] for a key.
     public static Bytes store(ChangedKeyspace keyspace, Bytes value) {
         return write(keyspace, null, 0, value);
     }
 
-    /// Overwrites a long string from an offset on, and returns its [CollectionRow].
+    /// Overwrites a large string from an offset on, and returns its [CollectionRow].
     ///
     /// @param before its stored row; null for a new one
     static Bytes write(ChangedKeyspace keyspace, @Nullable Versioned before, int offset,

@@ -13,11 +13,11 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// Stores a long value in parts, each a row of RocksDB. Reads, scans and compactions load whole rows
-/// outside of the heap, one from each file, so rows of 32 MiB would exceed a node's memory.
+/// Stores a large value in parts, each a row of RocksDB. Reads, scans and compactions load whole
+/// rows outside of the heap, one from each file, so rows of 32 MiB would exceed a node's memory.
 ///
-/// An object collects the long rows of one [CommitBuffer].
-final class LongRows {
+/// An object collects the large rows of one [CommitBuffer].
+final class LargeRows {
     static final int WHOLE_BYTES_MAX = 2 << 20;
     /// Earlier releases cannot read parts.
     static final int RULES_VERSION = 6;
@@ -29,21 +29,21 @@ final class LongRows {
     private final SortedMap<Bytes, Changed> changed = new TreeMap<>();
 
     /// @param partsBefore at most so many of earlier values exist
-    /// @param value       empty unless the new value is long
+    /// @param value       empty unless the new value is large
     private record Changed(int partsBefore, Bytes value) {}
 
     void add(Change change) {
         var old = change.before();
         int before = old == null ? 0 : parts(old.value().length() + change.omittedBytes());
         var row = change.value();
-        boolean isLong = row != null && isLong(row);
-        if (before == 0 && !isLong) return;
+        boolean isLarge = row != null && isLarge(row);
+        if (before == 0 && !isLarge) return;
         changed.merge(Rows.partsOf(change.key()),
-                new Changed(before, row != null && isLong ? row.value() : Bytes.EMPTY),
+                new Changed(before, row != null && isLarge ? row.value() : Bytes.EMPTY),
                 (first, last) -> new Changed(first.partsBefore, last.value));
     }
 
-    static boolean isLong(Versioned row) {
+    static boolean isLarge(Versioned row) {
         return row.value().length() > WHOLE_BYTES_MAX;
     }
 
@@ -51,7 +51,7 @@ final class LongRows {
         return bytes > WHOLE_BYTES_MAX ? Math.ceilDiv(bytes, PART_BYTES) : 0;
     }
 
-    /// Returns what the key's own row holds in place of a long value.
+    /// Returns what the key's own row holds in place of a large value.
     static byte[] head(Versioned row) {
         var rest = Rows.value(withValue(row, Bytes.EMPTY));
         return ByteBuffer.allocate(1 + Integer.BYTES + rest.length).put(HEAD)

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers reads that take too long for the event loop, such as `HGETALL` of a million fields. Each runs in the background, on
 /// a view of the moment at which it was due, so it is as atomic and as fresh as any other read.
-final class LongReads {
+final class SlowReads {
     private static final int VIEWS_MAX = 64;
     private static final int WAITING_MAX = 4_096;
     /// A small node gives a read less time. The [Machine] limits the memory that the read holds.
@@ -53,7 +53,7 @@ final class LongReads {
     /// Reads that were due in the same state, as those of a pipeline are.
     private record SharedView(View view, Deque<Waiting> reads) {}
 
-    LongReads(LocalState state, BackgroundThread background, NodeContext context, Loop loop) {
+    SlowReads(LocalState state, BackgroundThread background, NodeContext context, Loop loop) {
         var budget = context.memory().budget();
         this.loop = loop;
         this.context = context;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Values above 1 MiB, written and read through a replica.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class LongValuesTest {
+class LargeValueWritesTest {
     private static final Bytes KEY = Bytes.utf8("long");
     private static final Bytes SHORT = Bytes.utf8("short");
     private static final int SHORT_BYTES_MAX = Limits.DEFAULT.valueBytesMax();
@@ -83,7 +83,7 @@ class LongValuesTest {
     }
 
     @Test
-    void aLongValueTakesSeveralEntriesAndOneRevision() {
+    void aLargeValueTakesSeveralEntriesAndOneRevision() {
         long index = cluster.leader().lastIndex();
         var revision = node.store.put(SHORT, SHORT).join();
         assertEquals(revision.next(), node.store.put(KEY, VALUE).join());
@@ -132,7 +132,7 @@ class LongValuesTest {
     }
 
     @Test
-    void writesReturnLongValues() {
+    void writesReturnLargeValues() {
         var put = new Command.Put(KEY, VALUE, Condition.ALWAYS, Expiry.NEVER, true);
         assertEquals(null, before(write(put)));
         assertEquals(Optional.of(VALUE), get(node));

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that take longer than one turn of the loop, because each row comes from a slow disk.
-class LongEntryTest {
+class SlowEntryTest {
     private static final String VERSION_4 = "version-4";
     private static final int ELEMENTS = 400;
     /// All blocks together take many times as long as a turn may.

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Rows in parts, and commits that reach RocksDB as a file.
-class LongRowsTest {
+class LargeRowsTest {
     private static final int MIB = 1 << 20;
     private static final RocksConfig CONFIG = RocksConfig.of(MemoryBudget.embedded(32 * MIB))
             .withRowBytes(0);
@@ -29,7 +29,7 @@ class LongRowsTest {
     private final Random random = new Random(1);
     private final Storage model = new MemoryStorage();
     private final TableChecksum.Sum sum = new TableChecksum.Sum();
-    private int version = LongRows.RULES_VERSION;
+    private int version = LargeRows.RULES_VERSION;
     @TempDir
     private Path dir;
 
@@ -107,7 +107,7 @@ class LongRowsTest {
     }
 
     @Test
-    void aRestoreStoresLongRowsInParts() {
+    void aRestoreStoresLargeRowsInParts() {
         var source = new MemoryStorage();
         commit(source, "aa", 3 * MIB);
         commit(source, "b", 3 * MIB);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Values above 1 MiB on a real node.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class LongValueRespTest {
+class LargeValueRespTest {
     private static final String VALUE = "0123456".repeat(310_000);
 
     private RealNode node;
@@ -34,7 +34,7 @@ class LongValueRespTest {
     }
 
     @Test
-    void laterWritesOfAPipelineWaitForALongValue() throws Exception {
+    void laterWritesOfAPipelineWaitForALargeValue() throws Exception {
         client.raw(RespClient.request("SETEX", "k", "100", VALUE)
                 + RespClient.request("APPEND", "k", "!") + RespClient.request("GET", "k")
                 + RespClient.request("MGET", "none", "k") + RespClient.request("PERSIST", "k"));
@@ -46,7 +46,7 @@ class LongValueRespTest {
     }
 
     @Test
-    void writesAndTransactionsReturnALongValue() throws Exception {
+    void writesAndTransactionsReturnALargeValue() throws Exception {
         assertEquals("+OK", client.call("SET", "g", VALUE));
         assertEquals(VALUE, client.say("SET g other NX GET"));
         client.say("MULTI");
@@ -59,7 +59,7 @@ class LongValueRespTest {
 
     /// The second step of `GETDEL` would come after the `SET`.
     @Test
-    void aWriteThatReturnsALongValueIsRefusedIfALaterOneHasStarted() throws Exception {
+    void aWriteThatReturnsALargeValueIsRefusedIfALaterOneHasStarted() throws Exception {
         assertEquals(2_000_001L, client.say("SETRANGE p 2000000 x"));
         client.raw(RespClient.request("GETDEL", "p") + RespClient.request("SET", "p", "new"));
         assertEquals("-ERR returned value of 2000001 bytes is over the limit of 1048576",

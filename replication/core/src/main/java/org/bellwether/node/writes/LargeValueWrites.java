@@ -20,7 +20,7 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Pieces change no key, so they are repeated after any failure, and a value survives a change of the leader. Only the last
 /// command can have an unknown outcome.
-public final class LongValueWrites {
+public final class LargeValueWrites {
     private static final int PIECE_BYTES_MAX = 256 * 1024;
     /// Pieces of one value that are on their way.
     private static final int UNANSWERED_MAX = 4;
@@ -58,8 +58,8 @@ public final class LongValueWrites {
     private final List<ValueUpload> running = new ArrayList<>(RUNNING_MAX);
 
     /// @param store  returns the store that performs the commands of an upload
-    /// @param writes gets all writes without a long value
-    public LongValueWrites(Limits limits, Loop loop, RandomSource random, LocalState state,
+    /// @param writes gets all writes without a large value
+    public LargeValueWrites(Limits limits, Loop loop, RandomSource random, LocalState state,
             Supplier<KeyValueStore> store, Writes writes) {
         this.loop = loop;
         this.random = random;
@@ -70,20 +70,20 @@ public final class LongValueWrites {
         this.writes = writes;
     }
 
-    /// Whether the command stores a long value, or may return one. Others go straight to [Writes].
+    /// Whether the command stores a large value, or may return one. Others go straight to [Writes].
     public boolean handles(Command command) {
-        return isLong(command) || ReadThenWrite.returnsValue(command);
+        return isLarge(command) || ReadThenWrite.returnsValue(command);
     }
 
-    /// Whether the command has a long value, and the rules in effect can store one.
-    private boolean isLong(Command command) {
+    /// Whether the command has a large value, and the rules in effect can store one.
+    private boolean isLarge(Command command) {
         return limits.hasLongValue(command)
                 && writes.allowsUploads();
     }
 
     /// Returns null if the command is valid.
     public @Nullable Refusal refusal(Command command, Ack ack) {
-        if (!isLong(command)) return writes.refusal(command, ack);
+        if (!isLarge(command)) return writes.refusal(command, ack);
         var refusal = limits.check(finish(NO_ID, command));
         return refusal == null ? ack.check(command) : refusal;
     }
@@ -105,29 +105,29 @@ public final class LongValueWrites {
                 ? new ReadThenWrite(store.get(), loop,
                         new ReadThenWrite.Request(command, ack, deadlineNanos, reply))
                 : reply;
-        if (!isLong(command)) {
+        if (!isLarge(command)) {
             writes.add(command, ack, deadlineNanos, caller);
             return;
         }
-        int oldBytes = putIn(command).givesBack() ? storedLongBytes(command) : LongStrings.NONE;
-        if (oldBytes == LongStrings.NONE) {
-            addLong(command, ack, deadlineNanos, caller);
+        int oldBytes = putIn(command).givesBack() ? storedLargeBytes(command) : LargeStrings.NONE;
+        if (oldBytes == LargeStrings.NONE) {
+            addLarge(command, ack, deadlineNanos, caller);
         } else {
             // The state machine would refuse it in this way, but only after a needless upload.
-            caller.accept(machine.withLongValues(oldBytes));
+            caller.accept(machine.withLargeValues(oldBytes));
         }
     }
 
-    /// Returns [LongStrings#NONE] also if the row is not in memory.
-    private int storedLongBytes(Command command) {
+    /// Returns [LargeStrings#NONE] also if the row is not in memory.
+    private int storedLargeBytes(Command command) {
         int database = RequestPart.of(command).database();
         var key = putIn(command).key();
         return storage.isInMemory(machine.catalog().rowKey(database, key))
-                ? LongStrings.length(machine.stored(database, key))
-                : LongStrings.NONE;
+                ? LargeStrings.length(machine.stored(database, key))
+                : LargeStrings.NONE;
     }
 
-    private void addLong(Command command, Ack ack, long deadlineNanos,
+    private void addLarge(Command command, Ack ack, long deadlineNanos,
             Consumer<? super Outcome> reply) {
         if (waiting.size() == WAITING_MAX) {
             reply.accept(

@@ -16,14 +16,14 @@ import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
-/// Runs long work on a thread of its own, so that the loop can run between its slices: a write that
+/// Runs slow work on a thread of its own, so that the loop can run between its slices: a write that
 /// the leader executes, or an entry that a node applies.
 ///
 /// The thread computes freely, but uses the tables only while the loop waits in [#runSlice]. So the
 /// tables still have one user at a time. Its changes stay in memory until the loop takes its result.
 ///
 /// @param <T> the result
-public final class LongWork<T> implements RowReader {
+public final class SlowWork<T> implements RowReader {
     /// The thread ends if it gets no slice for so long, because its node may be gone.
     private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
 
@@ -43,7 +43,7 @@ public final class LongWork<T> implements RowReader {
     private @Nullable Throwable failure;
 
     /// @param tables their state must stay the same until the work ends
-    public LongWork(RowReader tables, Slicing slicing) {
+    public SlowWork(RowReader tables, Slicing slicing) {
         this.tables = tables;
         this.before = tables.metadata();
         this.slicing = slicing;

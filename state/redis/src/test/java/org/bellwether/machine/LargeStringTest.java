@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Strings that are stored in pieces.
-class LongStringTest {
+class LargeStringTest {
     private static final Bytes KEY = Bytes.utf8("k");
     private static final Bytes OTHER = Bytes.utf8("l");
     private static final UUID ID = new UUID(1, 2);
@@ -106,11 +106,11 @@ class LongStringTest {
     }
 
     @Test
-    void theLoopAssemblesNoLongString() {
+    void theLoopAssemblesNoLargeString() {
         overwrite(MIB, KEY);
-        assertEquals(MIB + 1, Machine.longValueBytes(machine.read(new Read.Get(KEY))));
+        assertEquals(MIB + 1, Machine.largeValueBytes(machine.read(new Read.Get(KEY))));
         assertEquals(MIB + 1,
-                Machine.longValueBytes(apply(new Command.Delete(KEY, Condition.ALWAYS, true))));
+                Machine.largeValueBytes(apply(new Command.Delete(KEY, Condition.ALWAYS, true))));
         assertEquals(new Outcome.Refused(new Refusal.Arithmetic(Refusal.Fault.NOT_AN_INTEGER)),
                 apply(new Command.Edit(KEY, new Amendment.Add(1))));
         assertEquals(MIB + 1, get(KEY).length());
@@ -133,7 +133,7 @@ class LongStringTest {
     }
 
     @Test
-    void followersLearnOfALongValueWithoutItsBytes() {
+    void followersLearnOfALargeValueWithoutItsBytes() {
         var changes = new ArrayList<KeyChange>();
         machine.follow(new ChangeFeed.Follower() {
             @Override
