@@ -10,9 +10,9 @@ final class ForwardingScenarios {
     /// Forwarded writes reach a node after it has handed leadership over.
     static final Scenario LATE_FORWARDS = repeating("late forwards",
             ForwardingScenarios::delayForwards).withClients(ClientKind.PIPELINES);
-    /// The claim of a blocking pop reaches a leader while it hands over.
-    static final Scenario CLAIM_IN_TRANSFER = repeating("claim during a transfer",
-            ForwardingScenarios::transferAtClaim).withClients(ClientKind.FAILOVER);
+    /// The acceptance of a blocking pop reaches a leader while it hands over.
+    static final Scenario ACCEPTANCE_IN_TRANSFER = repeating("claim during a transfer",
+            ForwardingScenarios::transferAtAcceptance).withClients(ClientKind.FAILOVER);
     /// Forwarded writes are lost with their link, and later ones arrive before the fence stands.
     static final Scenario LOST_FORWARDS = repeating("lost forwards",
             ForwardingScenarios::loseForwards).withClients(ClientKind.FAILOVER);
@@ -52,11 +52,11 @@ final class ForwardingScenarios {
         cluster.pass(SEVERAL_WRITES);
     }
 
-    private static void transferAtClaim(ScriptedCluster cluster) {
+    private static void transferAtAcceptance(ScriptedCluster cluster) {
         int old = cluster.awaitLeader();
-        cluster.awaitMessage("a follower claims an element",
+        cluster.awaitMessage("a follower accepts an offer",
                 (_, _, message) -> message instanceof PeerMessage.WaitRequests waits
-                        && waits.requests().stream().anyMatch(WaitRequest.Claim.class::isInstance));
+                        && waits.requests().stream().anyMatch(WaitRequest.Accept.class::isInstance));
         cluster.handOver(old, cluster.after(old));
     }
 

@@ -148,7 +148,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 
-                new PlantedBug("claim outlives its term", ForwardingScenarios.CLAIM_IN_TRANSFER,
+                new PlantedBug("claim outlives its term", ForwardingScenarios.ACCEPTANCE_IN_TRANSFER,
                         "has lost a job|is not linearizable",
                         Wiring.REAL.withOrders(() -> new WriteOrder() {
                             @Override

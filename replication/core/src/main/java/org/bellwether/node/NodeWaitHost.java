@@ -82,7 +82,7 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     public void write(RequestId.BlockedPop id, Command command, Duration timeout,
             Consumer<Outcome> reply) {
         long term = Objects.requireNonNull(context.core(), "the node leads").term();
-        writes.addClaimed(id, term, command, deadlines.nanosAfter(timeout),
+        writes.addAccepted(id, term, command, deadlines.nanosAfter(timeout),
                 PatientCaller.of(deadlines.patienceNanos(timeout), reply));
     }
 

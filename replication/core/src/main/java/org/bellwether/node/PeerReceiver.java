@@ -126,7 +126,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     }
 
     /// The session of the blocking calls ends first, so that a caller that gets *unknown* cannot
-    /// send its next claim in it.
+    /// send its next acceptance in it.
     private void repliesLost(NodeId peer) {
         waits.linkClosed(peer);
         writes.linkClosed(peer);

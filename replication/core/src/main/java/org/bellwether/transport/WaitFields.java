@@ -8,7 +8,7 @@ import org.bellwether.fields.OutcomeFields;
 /// Writes and reads the fields of [PeerMessage.OfWaits]; see `docs/formats.md`.
 final class WaitFields {
     private static final int ENTER = 1;
-    private static final int CLAIM = 2;
+    private static final int ACCEPT = 2;
     private static final int LEAVE = 3;
 
     private static final int QUEUED = 1;
@@ -26,7 +26,7 @@ final class WaitFields {
         for (var request : message.requests()) {
             switch (request) {
                 case WaitRequest.Enter enter -> write(out.u8(ENTER), enter);
-                case WaitRequest.Claim(long id) -> out.u8(CLAIM).i64(id);
+                case WaitRequest.Accept(long id) -> out.u8(ACCEPT).i64(id);
                 case WaitRequest.Leave(long id) -> out.u8(LEAVE).i64(id);
             }
         }
@@ -38,7 +38,7 @@ final class WaitFields {
         var place = enter.place();
         out.bool(place != null);
         if (place != null) write(out, place);
-        out.i64(enter.ageNanos()).bool(enter.isClaim());
+        out.i64(enter.ageNanos()).bool(enter.acceptsEarly());
     }
 
     private static void write(FieldWriter out, WaitPlace place) {
@@ -70,7 +70,7 @@ final class WaitFields {
         return switch (code) {
             case ENTER -> new WaitRequest.Enter(in.i64(), in.u8(), NamedCall.read(in),
                     in.bool() ? readPlace(in) : null, in.natural(), in.bool());
-            case CLAIM -> new WaitRequest.Claim(in.i64());
+            case ACCEPT -> new WaitRequest.Accept(in.i64());
             case LEAVE -> new WaitRequest.Leave(in.i64());
             default -> throw new IllegalArgumentException("no request of a wait has code " + code);
         };

@@ -4,7 +4,8 @@ import org.bellwether.api.Outcome;
 
 /// The leader's message to a node about its waiting calls.
 public sealed interface WaitReply {
-    /// The call has taken nothing, and has this place in the queues. The leader needs a new claim to perform it.
+    /// The call has taken nothing, and has this place in the queues. The leader needs a new
+    /// acceptance to perform it.
     record Queued(long id, WaitPlace place) implements WaitReply {}
 
     /// An element is reserved for the call.

@@ -10,14 +10,15 @@ public sealed interface WaitRequest {
 
     /// Adds a call to the queues of its keys.
     ///
-    /// @param place    what a leader has given to this call before; null if none has
-    /// @param ageNanos time since the call began
-    /// @param isClaim  whether the leader may perform the call without an offer, if it can do so at once
+    /// @param place        what a leader has given to this call before; null if none has
+    /// @param ageNanos     time since the call began
+    /// @param acceptsEarly whether the leader may perform the call without an offer, if it can do
+    ///                     so at once
     record Enter(long id, int database, NamedCall call, @Nullable WaitPlace place, long ageNanos,
-            boolean isClaim) implements WaitRequest {}
+            boolean acceptsEarly) implements WaitRequest {}
 
     /// Accepts a [WaitReply.Offer]: the leader may perform the call once.
-    record Claim(long id) implements WaitRequest {}
+    record Accept(long id) implements WaitRequest {}
 
     /// Removes a call from the queues, unless the leader is performing it.
     record Leave(long id) implements WaitRequest {}

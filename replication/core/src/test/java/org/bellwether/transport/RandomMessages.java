@@ -55,7 +55,7 @@ final class RandomMessages {
         var requests = List.<WaitRequest>of(
                 new WaitRequest.Enter(natural(), 3, call, place, natural(), false),
                 new WaitRequest.Enter(natural(), 3, call, null, natural(), true),
-                new WaitRequest.Claim(natural()), new WaitRequest.Leave(natural()));
+                new WaitRequest.Accept(natural()), new WaitRequest.Leave(natural()));
         var replies = List.<WaitReply>of(new WaitReply.Queued(natural(), place),
                 new WaitReply.Offer(natural()),
                 new WaitReply.Removed(natural(), new Outcome.NotLeader(null)),

@@ -66,7 +66,7 @@ final class Version6Encodings {
         return Receipts.encode(List.of(new Receipts.Receipt(NODE, 6, 7, written),
                 new Receipts.Receipt(NODE, 6, 8, tooLarge),
                 new Receipts.Receipt(NODE, 6, 9, refused),
-                new Receipts.Receipt(OTHER, 10, Receipts.OF_CLAIM, written)), 50, 1_000);
+                new Receipts.Receipt(OTHER, 10, Receipts.OF_ACCEPTANCE, written)), 50, 1_000);
     }
 
     private void addMembership() {
@@ -96,7 +96,7 @@ final class Version6Encodings {
                 new PeerMessage.Forward(9, Addressee.leaderOf(term), 3, Ack.QUORUM,
                         List.of(CommandCodec.encode(new Command.Clear())), 4));
         add("claim with a receipt",
-                new PeerMessage.WaitRequests(3, 4, true, List.of(new WaitRequest.Claim(5)), term));
+                new PeerMessage.WaitRequests(3, 4, true, List.of(new WaitRequest.Accept(5)), term));
         add("fence request", new PeerMessage.FenceRequest(term, 3, 4));
         add("fence reply", new PeerMessage.FenceReply(4, new Position(term, 5)));
         add("lease times",

@@ -136,9 +136,9 @@ class WaitsTest {
         sender.transport.sendFilter = message -> Optional.of(message).filter(which.negate());
     }
 
-    private static boolean hasClaim(PeerMessage message) {
+    private static boolean hasAcceptance(PeerMessage message) {
         return message instanceof PeerMessage.WaitRequests requests
-                && requests.requests().stream().anyMatch(WaitRequest.Claim.class::isInstance);
+                && requests.requests().stream().anyMatch(WaitRequest.Accept.class::isInstance);
     }
 
     @Test
@@ -254,16 +254,16 @@ class WaitsTest {
 
     @Test
     @Tag("long")
-    void lostClaim_isMadeAgainAfterAFence_andALostOutcomeComesFromTheLog() throws Exception {
+    void lostAcceptance_isMadeAgainAfterAFence_andALostOutcomeComesFromTheLog() throws Exception {
         try (var cluster = start()) {
             var leader = cluster.leader();
             var replica = cluster.replica();
             var waiter = block(List.of(replica), 1).getFirst();
-            var claims = new AtomicInteger();
-            drop(replica, message -> hasClaim(message) && claims.incrementAndGet() == 1);
+            var acceptances = new AtomicInteger();
+            drop(replica, message -> hasAcceptance(message) && acceptances.incrementAndGet() == 1);
             push(leader, 1);
             assertEquals("0", waiter.element());
-            assertEquals(2, claims.get());
+            assertEquals(2, acceptances.get());
 
             waiter = block(List.of(replica), 1).getFirst();
             drop(leader, message -> message instanceof PeerMessage.WaitReplies replies
@@ -383,7 +383,7 @@ class WaitsTest {
                 return Optional.empty();
             };
             push(leader, 1);
-            await("a claim", () -> held.stream().anyMatch(WaitsTest::hasClaim));
+            await("an acceptance", () -> held.stream().anyMatch(WaitsTest::hasAcceptance));
             leader.store.write(new Command.Delete(Bytes.utf8("q")), TIMEOUT).join().orThrow();
             changeSecurity(leader);
             push(leader, 1);

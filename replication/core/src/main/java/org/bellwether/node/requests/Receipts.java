@@ -17,10 +17,10 @@ public final class Receipts {
     /// The size of a receipt without its outcome, if it begins a run.
     public static final int BYTES_MIN = 16 + 8 + 4 + 4 + 4 + 1;
     /// Stands in place of the index in the receipt for a blocking pop.
-    public static final int OF_CLAIM = -1;
+    public static final int OF_ACCEPTANCE = -1;
 
     /// @param request the ID of a forward, or of a blocking call
-    /// @param index   of the write in its forward, or [#OF_CLAIM]
+    /// @param index   of the write in its forward, or [#OF_ACCEPTANCE]
     public record Receipt(NodeId node, long request, int index, Outcome outcome) {
         private boolean follows(Receipt other) {
             return request == other.request && index == other.index + 1 && node.equals(other.node);
@@ -29,8 +29,8 @@ public final class Receipts {
 
     /// The receipts for the writes `first` to `last` of a request.
     record Run(long request, int first, int last, FieldReader outcomes) {
-        boolean isOfClaim() {
-            return first == OF_CLAIM;
+        boolean isOfAcceptance() {
+            return first == OF_ACCEPTANCE;
         }
 
         /// Returns null if the outcome was too large.

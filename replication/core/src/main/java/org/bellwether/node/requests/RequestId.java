@@ -22,7 +22,7 @@ public sealed interface RequestId {
     record Forwarded(NodeId node, long forward, int index,
             boolean wantsReceipt) implements RequestId {}
 
-    /// A blocking pop for which the client's node has claimed an element. A claim that takes
+    /// A blocking pop for which the client's node has accepted an offer. An acceptance that takes
     /// nothing may be followed by another with the same ID.
     record BlockedPop(NodeId node, long session, long call,
             boolean wantsReceipt) implements RequestId {}

@@ -4,7 +4,7 @@ import org.bellwether.raft.Position;
 import org.jspecify.annotations.Nullable;
 
 /// A request that this node has sent to a leader, which appends it in that term or never.
-abstract sealed class SentRequest permits SentForward, SentClaim {
+abstract sealed class SentRequest permits SentForward, SentAcceptance {
     static final String LEADER_IS_LATE = "the leader did not answer in time";
     static final String REPLY_IS_LOST = "the write has run, but its reply was lost with the leader,"
             + " and was too large for the log";

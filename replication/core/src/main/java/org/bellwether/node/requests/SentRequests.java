@@ -37,11 +37,11 @@ public final class SentRequests {
 
     private final NodeId self;
     private final ClusterConfig config;
-    private final int claimTicksMax;
+    private final int acceptanceTicksMax;
     private final UnknownOutcomes unknown;
     private final long firstId;
     private final SequencedMap<Long, SentForward> forwards = new LinkedHashMap<>();
-    private final Map<Long, SentClaim> claims = new LinkedHashMap<>();
+    private final Map<Long, SentAcceptance> acceptances = new LinkedHashMap<>();
     private long lastId;
     /// The latest forwarded write that has a receipt or a result: its message, and its index there.
     private long lastRunId;
@@ -49,7 +49,7 @@ public final class SentRequests {
     private Position applied = new Position(0, 0);
     /// Only the newest fence is kept. A later term decides the requests to earlier leaders.
     private @Nullable Fence fence;
-    /// The clock of the claims, on which a pause of this process counts as one tick.
+    /// The clock of the acceptances, on which a pause of this process counts as one tick.
     private long ticks;
 
     /// @param firstId far from all IDs that this node has used before a restart
@@ -57,7 +57,7 @@ public final class SentRequests {
             long firstId) {
         this.self = self;
         this.config = config;
-        this.claimTicksMax = config.ticks(
+        this.acceptanceTicksMax = config.ticks(
                 config.electionTimeout().plusMillis(limits.timeoutMillisMax()));
         this.unknown = unknown;
         this.firstId = firstId;
@@ -70,7 +70,7 @@ public final class SentRequests {
     }
 
     public boolean isEmpty() {
-        return forwards.isEmpty() && claims.isEmpty();
+        return forwards.isEmpty() && acceptances.isEmpty();
     }
 
     // Forwards.
@@ -125,25 +125,25 @@ public final class SentRequests {
             forward.sender.onSettled();
     }
 
-    // Claims.
+    // Accepted offers.
 
-    /// @param caller gets [Outcome.NotLeader] if the claim has taken nothing. It must call
-    ///               [#removeClaim] when it gets an outcome, from here or elsewhere
-    public void addClaim(RequestId.BlockedPop id, KnownLeader leader, Consumer<Outcome> caller) {
-        var claim = new SentClaim(id, leader, ticks, caller);
-        claim.dueTick = ticks
+    /// @param caller gets [Outcome.NotLeader] if the acceptance has taken nothing. It must call
+    ///               [#removeAcceptance] when it gets an outcome, from here or elsewhere
+    public void addAcceptance(RequestId.BlockedPop id, KnownLeader leader, Consumer<Outcome> caller) {
+        var acceptance = new SentAcceptance(id, leader, ticks, caller);
+        acceptance.dueTick = ticks
                 + config.ticks(Limits.WAIT_LEADER_TIMEOUT.plus(config.electionTimeout()));
-        claims.put(claim.id, claim);
+        acceptances.put(acceptance.id, acceptance);
     }
 
-    public void removeClaim(long call) {
-        claims.remove(call);
+    public void removeAcceptance(long call) {
+        acceptances.remove(call);
     }
 
-    /// The leader has replied that it does not know the outcome of a claim.
-    public void claimIsUnknown(long call, String why) {
-        var claim = claims.get(call);
-        if (claim != null) replyIsLost(claim, why);
+    /// The leader has replied that it does not know the outcome of an acceptance.
+    public void acceptanceIsUnknown(long call, String why) {
+        var acceptance = acceptances.get(call);
+        if (acceptance != null) replyIsLost(acceptance, why);
     }
 
     // The log.
@@ -162,8 +162,8 @@ public final class SentRequests {
         // An earlier process of this node has sent that request.
         if (run.request() <= firstId || run.request() > lastId) return;
         // Earlier writes must not run after this one, even if its caller has stopped waiting.
-        if (!run.isOfClaim()) noteRun(run.request(), run.last());
-        SentRequest request = (run.isOfClaim() ? claims : forwards).get(run.request());
+        if (!run.isOfAcceptance()) noteRun(run.request(), run.last());
+        SentRequest request = (run.isOfAcceptance() ? acceptances : forwards).get(run.request());
         if (request == null) return;
         request.onReceipts(run, applied);
         removeIfAnswered(request);
@@ -178,8 +178,8 @@ public final class SentRequests {
             if (request.whyNoProof != null || !(isPastFence || isPastTerm)) return;
             switch (request) {
                 case SentForward forward -> forward.settle(firstRepeatedOf(forward));
-                case SentClaim claim -> {
-                    if (!claim.hasRun()) claim.release();
+                case SentAcceptance acceptance -> {
+                    if (!acceptance.hasRun()) acceptance.release();
                 }
             }
             // The other callers need the reply, which a leader that has handed over still sends.
@@ -281,27 +281,27 @@ public final class SentRequests {
         // these deadlines move twice as far.
         for (var forward : forwards.values())
             PendingCall.postpone(forward.callers, 2 * nanos);
-        for (var claim : claims.values())
-            claim.dueTick += Math.ceilDiv(nanos, config.tick().toNanos());
+        for (var acceptance : acceptances.values())
+            acceptance.dueTick += Math.ceilDiv(nanos, config.tick().toNanos());
     }
 
-    /// A claim waits for the log as long as any request may, because to give up would lose its
-    /// element.
+    /// An acceptance waits for the log as long as any request may, because to give up would lose
+    /// its element.
     public void onTick() {
         ticks++;
-        if (claims.isEmpty() || ticks % config.ticks(config.heartbeat()) != 0) return;
-        // A session can claim an offer just after its term or its fence was passed.
+        if (acceptances.isEmpty() || ticks % config.ticks(config.heartbeat()) != 0) return;
+        // A session can accept an offer just after its term or its fence was passed.
         settle();
-        for (var claim : List.copyOf(claims.values())) {
-            if (!isWaiting(claim)) continue;
-            if (ticks - claim.startTick >= claimTicksMax)
-                giveUp(claim, Cause.TIMEOUT, SentRequest.LEADER_IS_LATE);
-            else if (ticks >= claim.dueTick && isRemote(claim))
-                replyIsLost(claim, SentRequest.LEADER_IS_LATE);
+        for (var acceptance : List.copyOf(acceptances.values())) {
+            if (!isWaiting(acceptance)) continue;
+            if (ticks - acceptance.startTick >= acceptanceTicksMax)
+                giveUp(acceptance, Cause.TIMEOUT, SentRequest.LEADER_IS_LATE);
+            else if (ticks >= acceptance.dueTick && isRemote(acceptance))
+                replyIsLost(acceptance, SentRequest.LEADER_IS_LATE);
         }
     }
 
-    /// The reply to a claim at this node itself cannot be lost.
+    /// The reply to an acceptance at this node itself cannot be lost.
     private boolean isRemote(SentRequest request) {
         return !request.leader.node().equals(self);
     }
@@ -343,13 +343,13 @@ public final class SentRequests {
 
     private void forEach(Consumer<SentRequest> action) {
         var all = new ArrayList<SentRequest>(forwards.values());
-        all.addAll(claims.values());
+        all.addAll(acceptances.values());
         for (var request : all) {
             if (isWaiting(request)) action.accept(request);
         }
     }
 
     private boolean isWaiting(SentRequest request) {
-        return request.equals((request instanceof SentClaim ? claims : forwards).get(request.id));
+        return request.equals((request instanceof SentAcceptance ? acceptances : forwards).get(request.id));
     }
 }

@@ -71,9 +71,9 @@ final class LeaderSessions {
                 case WaitRequest.Enter enter -> {
                     if (known == null) enter(session, enter);
                 }
-                case WaitRequest.Claim(long id) -> {
+                case WaitRequest.Accept(long id) -> {
                     if (known == null) outbox.add(session, ReplyOutbox.notPerformed(id));
-                    if (known != null) queues.claim(known);
+                    if (known != null) queues.accept(known);
                 }
                 case WaitRequest.Leave _ -> {
                     if (known != null) queues.leave(known);
@@ -96,8 +96,8 @@ final class LeaderSessions {
             return;
         }
         var call = new QueuedCall(session, enter, blocking, placeOf(session, enter), serial++);
-        call.hasEarlyClaim = enter.isClaim() && isServing;
-        if (!call.hasEarlyClaim) outbox.add(session, new WaitReply.Queued(call.id, call.place));
+        call.hasAcceptedEarly = enter.acceptsEarly() && isServing;
+        if (!call.hasAcceptedEarly) outbox.add(session, new WaitReply.Queued(call.id, call.place));
         queues.add(call);
     }
 

@@ -20,7 +20,7 @@ final class PendingPop extends PendingWait {
     /// Whether the leader has not replied to the [WaitRequest.Enter] yet.
     boolean isEntering;
     /// Set while the leader may be performing the call. Only then can its outcome be unknown.
-    RequestId.@Nullable BlockedPop claim;
+    RequestId.@Nullable BlockedPop acceptance;
     /// Whether the call was tried on a state with all writes that were acknowledged before it began.
     boolean isChecked;
     /// Whether it has found nothing then.
@@ -43,17 +43,17 @@ final class PendingPop extends PendingWait {
 
     @Override
     public boolean isBlocked() {
-        return !isAnswered() && (place != null && isChecked || !isClaimed() && !owner.hasLeader());
+        return !isAnswered() && (place != null && isChecked || !hasAccepted() && !owner.hasLeader());
     }
 
     @Override
     boolean mayReplyEmpty() {
-        return !isClaimed() && isChecked && (foundNothing || !owner.hasSupply(call));
+        return !hasAccepted() && isChecked && (foundNothing || !owner.hasSupply(call));
     }
 
     @Override
-    boolean isClaimed() {
-        return claim != null;
+    boolean hasAccepted() {
+        return acceptance != null;
     }
 
     @Override

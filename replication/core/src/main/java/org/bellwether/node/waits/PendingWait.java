@@ -32,7 +32,7 @@ abstract sealed class PendingWait implements Wait permits PendingPop, WaitingRea
     abstract boolean mayReplyEmpty();
 
     /// Whether the leader may be performing this call.
-    abstract boolean isClaimed();
+    abstract boolean hasAccepted();
 
     /// Removes this call from the part that serves it.
     abstract void onAnswered();

@@ -63,9 +63,9 @@ final class PopChecks {
         turn.schedule();
     }
 
-    /// A call with a claim is added again if it takes nothing.
+    /// A call that has accepted an offer is added again if it takes nothing.
     private void check(PendingPop pop) {
-        if (pop.isClaimed() || pop.isChecked) return;
+        if (pop.hasAccepted() || pop.isChecked) return;
         var outcome = parts.machine().dryRun().tryOut(pop.call.asCommand());
         if (outcome == null || outcome instanceof Outcome.Refused(Refusal.OverLimit _)) {
             // It has so much work, or so long a reply, that only the leader can show the outcome.

@@ -16,10 +16,10 @@ final class QueuedCall implements Comparable<QueuedCall> {
         WAITING,
         /// The call is in no queue until its node has the security settings.
         SUSPENDED,
-        /// An element is reserved, and the call's node has not claimed it yet.
+        /// An element is reserved, and the call's node has not accepted the offer yet.
         OFFERED,
-        /// The call waits for the claims of older calls on the same key.
-        CLAIMED,
+        /// The call waits for the acceptances of older calls on the same key.
+        ACCEPTED,
         /// The call is a write that has no outcome yet.
         RUNNING
     }
@@ -35,8 +35,8 @@ final class QueuedCall implements Comparable<QueuedCall> {
     State state = State.ARRIVED;
     /// Whether the call has never waited. Then all its keys count, and a key of the wrong type is an error.
     boolean isNew;
-    /// Whether the call has entered with a claim, to which the leader has not replied.
-    boolean hasEarlyClaim;
+    /// Whether the call has accepted early, without an offer, and the leader has not replied.
+    boolean hasAcceptedEarly;
     /// One for each key; empty until the leader has looked at the keys.
     List<KeyQueue> queues = List.of();
     /// Null in the states before [State#OFFERED].

@@ -33,13 +33,14 @@ final class ReplyOutbox {
         turn.schedule();
     }
 
-    /// Tells a node that it has no session here, and that the claims in its message take nothing.
+    /// Tells a node that it has no session here, and that the acceptances in its message take
+    /// nothing.
     void reject(NodeId from, PeerMessage.WaitRequests message) {
         var to = new Receiver(from, message.session());
         add(to, new WaitReply.Dropped());
         for (var request : message.requests()) {
-            if (request instanceof WaitRequest.Claim
-                    || request instanceof WaitRequest.Enter enter && enter.isClaim())
+            if (request instanceof WaitRequest.Accept
+                    || request instanceof WaitRequest.Enter enter && enter.acceptsEarly())
                 add(to, notPerformed(request.id()));
         }
     }

@@ -12,8 +12,8 @@ final class SessionFromNode {
     final long id;
     final boolean wantsReceipts;
     final Map<Long, QueuedCall> calls = new LinkedHashMap<>();
-    /// The calls with an offer that the node has not claimed, oldest offer first.
-    final SequencedSet<QueuedCall> unclaimed = new LinkedHashSet<>();
+    /// The calls with an offer that the node has not accepted, oldest offer first.
+    final SequencedSet<QueuedCall> openOffers = new LinkedHashSet<>();
     final SequencedSet<QueuedCall> suspended = new LinkedHashSet<>();
     /// Whether the node's log lacks the leader's security settings, and since when.
     boolean lacksSecurity;
@@ -37,6 +37,6 @@ final class SessionFromNode {
     /// @param tick the last one that is too long ago
     boolean isSilentSince(long tick) {
         return (!calls.isEmpty() || !isComplete) && heardTick <= tick
-                || !unclaimed.isEmpty() && unclaimed.getFirst().reservation().tick() <= tick;
+                || !openOffers.isEmpty() && openOffers.getFirst().reservation().tick() <= tick;
     }
 }

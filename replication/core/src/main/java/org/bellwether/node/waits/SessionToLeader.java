@@ -53,7 +53,7 @@ final class SessionToLeader {
         enteringBytes += pop.heldBytes;
         add(new WaitRequest.Enter(pop.id, pop.call.database(), NamedCall.of(pop.call.call()),
                 pop.place, nowNanos - pop.beganNanos,
-                pop.isClaimed()));
+                pop.hasAccepted()));
     }
 
     /// Called when the leader has replied to a call, or the call has ended.

@@ -28,15 +28,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The leader's queues of waiting calls, for each key.
 ///
-/// When a key has more elements than are reserved, the oldest calls get an *offer* each. Their nodes claim the offers, and the
-/// leader adds the calls to its writes in the order of the offers. So many calls share a round trip and a log entry, and the oldest
-/// still gets the first element. A call that finds nothing after all returns to its place.
+/// When a key has more elements than are reserved, the oldest calls get an *offer* each. Their
+/// nodes accept the offers, and the leader adds the calls to its writes in the order of the offers.
+/// So many calls share a round trip and a log entry, and the oldest still gets the first element. A
+/// call that finds nothing after all returns to its place.
 ///
 /// The queues only decide when a call is tried. The log decides its result, as for any other write.
 ///
 /// Only a call's own node knows its user, and ends the call when that user loses the right. So the
 /// leader performs a call only if its offer was made under the present security settings, to a node
-/// whose log had them. [WaitingPops] applies these settings before it claims the offer.
+/// whose log had them. [WaitingPops] applies these settings before it accepts the offer.
 final class WaitQueues {
     private static final String STREAM_IS_GONE = "UNBLOCKED the stream key no longer exists";
     private static final String GROUP_IS_GONE = "NOGROUP the consumer group this client was"
@@ -52,7 +53,7 @@ final class WaitQueues {
     private final TreeSet<QueuedCall> arrived = new TreeSet<>();
     /// Queues that may have elements for their calls, in the order of the changes.
     private final SequencedSet<KeyQueue> changed = new LinkedHashSet<>();
-    /// Queues whose first offer may be claimed.
+    /// Queues whose first offer may have been accepted.
     private final SequencedSet<KeyQueue> startable = new LinkedHashSet<>();
     /// The calls of dropped sessions. No call is served until they have left the queues.
     private final Deque<Iterator<QueuedCall>> leaving = new ArrayDeque<>();
@@ -91,22 +92,22 @@ final class WaitQueues {
         arrived.add(call);
     }
 
-    void claim(QueuedCall call) {
+    void accept(QueuedCall call) {
         if (call.state != State.OFFERED) return;
-        call.state = State.CLAIMED;
-        call.session.unclaimed.remove(call);
+        call.state = State.ACCEPTED;
+        call.session.openOffers.remove(call);
         startable.add(call.reservation().queue());
     }
 
     void leave(QueuedCall call) {
         if (call.state == State.RUNNING) return;
-        returnClaim(call);
+        rejectAcceptance(call);
         call.session.calls.remove(call.id);
         remove(call);
     }
 
-    private void returnClaim(QueuedCall call) {
-        if (call.state == State.CLAIMED || call.hasEarlyClaim)
+    private void rejectAcceptance(QueuedCall call) {
+        if (call.state == State.ACCEPTED || call.hasAcceptedEarly)
             outbox.add(call.session, ReplyOutbox.notPerformed(call.id));
     }
 
@@ -114,7 +115,7 @@ final class WaitQueues {
     void removeAll(SessionFromNode session) {
         var calls = new ArrayList<QueuedCall>(session.calls.size());
         for (var call : session.calls.values()) {
-            returnClaim(call);
+            rejectAcceptance(call);
             if (call.state != State.RUNNING) calls.add(call);
         }
         leaving.add(calls.iterator());
@@ -148,7 +149,7 @@ final class WaitQueues {
         call.reservation = null;
         queue.reserved -= call.count;
         servedBytes -= call.heldBytes;
-        call.session.unclaimed.remove(call);
+        call.session.openOffers.remove(call);
         if (call.state != State.RUNNING) {
             queue.offered.remove(call);
             startable.add(queue);
@@ -175,14 +176,14 @@ final class WaitQueues {
             }
         }
         if (!isServing) return;
-        startClaimed();
+        startAccepted();
         while (!arrived.isEmpty() && turn.hasTime())
             examine(arrived.removeFirst());
         while (arrived.isEmpty() && !changed.isEmpty() && mayOffer() && turn.hasTime()) {
             var queue = changed.getFirst();
             if (offerToOldest(queue, null)) changed.remove(queue);
         }
-        startClaimed();
+        startAccepted();
     }
 
     private boolean mayOffer() {
@@ -202,13 +203,13 @@ final class WaitQueues {
             if (!isDecided) mark(queue);
         }
         if (call.state != State.WAITING) return;
-        returnEarlyClaim(call);
+        rejectEarlyAcceptance(call);
         call.isNew &= !isDecided;
     }
 
-    private void returnEarlyClaim(QueuedCall call) {
-        if (call.hasEarlyClaim) outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
-        call.hasEarlyClaim = false;
+    private void rejectEarlyAcceptance(QueuedCall call) {
+        if (call.hasAcceptedEarly) outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
+        call.hasAcceptedEarly = false;
     }
 
     private void suspend(QueuedCall call) {
@@ -216,7 +217,7 @@ final class WaitQueues {
             queue.waiting.remove(call);
         call.state = State.SUSPENDED;
         call.session.suspended.add(call);
-        returnEarlyClaim(call);
+        rejectEarlyAcceptance(call);
     }
 
     /// Returns the suspended calls of a session to their places.
@@ -274,11 +275,11 @@ final class WaitQueues {
         from.offered.addLast(call);
         servedBytes += call.heldBytes;
         call.state = State.OFFERED;
-        if (call.hasEarlyClaim) {
-            call.hasEarlyClaim = false;
-            claim(call);
+        if (call.hasAcceptedEarly) {
+            call.hasAcceptedEarly = false;
+            accept(call);
         } else {
-            call.session.unclaimed.add(call);
+            call.session.openOffers.add(call);
             outbox.add(call.session, new WaitReply.Offer(call.id));
         }
     }
@@ -291,11 +292,11 @@ final class WaitQueues {
 
     // Writes.
 
-    private void startClaimed() {
+    private void startAccepted() {
         while (!startable.isEmpty() && turn.hasTime()) {
             var queue = startable.getFirst();
             var call = queue.offered.peekFirst();
-            if (call == null || call.state != State.CLAIMED) {
+            if (call == null || call.state != State.ACCEPTED) {
                 startable.removeFirst();
                 continue;
             }
@@ -326,7 +327,7 @@ final class WaitQueues {
         remove(call);
     }
 
-    /// Returns a call whose claim has taken nothing to its place.
+    /// Returns a call whose acceptance has taken nothing to its place.
     private void requeue(QueuedCall call) {
         release(call);
         call.state = State.ARRIVED;

@@ -72,7 +72,7 @@ final class WaitRegistry {
             var wait = byDueTime.first();
             long now = nowNanos();
             // The time for a leader to confirm that there is nothing to take begins after these.
-            if (wait.isClaimed() || parts.isWakingUp().getAsBoolean()) wait.deadlineNanos = now;
+            if (wait.hasAccepted() || parts.isWakingUp().getAsBoolean()) wait.deadlineNanos = now;
             long overdue = now - wait.deadlineNanos;
             if (wait.mayReplyEmpty()) {
                 wait.answerEmpty();
@@ -88,7 +88,8 @@ final class WaitRegistry {
         }
     }
 
-    /// Answers all calls, because the node stops. Those with a claim must have their outcomes.
+    /// Answers all calls, because the node stops. Those that have accepted an offer must have their
+    /// outcomes.
     void close(String why) {
         while (!byDueTime.isEmpty())
             byDueTime.first().answer(new Outcome.Overloaded(Busy.NOT_READY, why));

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The calls of this node's clients that wait to take elements, and this node's side of the exchange with [WaitQueues].
 ///
-/// The leader performs a call only after this node has *claimed* an element for it, and once for each claim. So a call without a
-/// claim has taken nothing, whatever happens to the leader, and can enter the queues of the next one.
+/// The leader performs a call only after this node has *accepted* an offer for it, and once for
+/// each acceptance. So a call that has not accepted has taken nothing, whatever happens to the
+/// leader, and can enter the queues of the next one.
 final class WaitingPops {
     private final WaitParts parts;
     private final WaitRegistry registry;
@@ -50,33 +51,34 @@ final class WaitingPops {
         return supply.existsFor(call);
     }
 
-    /// A call that will probably find an element enters with a claim. So it costs one round trip, like a plain pop.
+    /// A call that will probably find an element accepts early, without waiting for an offer. So it
+    /// costs one round trip, like a plain pop.
     Wait add(WaitingCall call, Consumer<? super Outcome> reply) {
         var pop = new PendingPop(this, registry, call, reply);
         registry.add(pop);
         pops.put(pop.id, pop);
         var current = session;
         if (current != null && current.unsent.isEmpty() && current.hasRoom()) {
-            if (hasSupply(call)) claim(pop, current);
+            if (hasSupply(call)) accept(pop, current);
             current.enter(pop, registry.nowNanos());
         } else if (current != null) {
             current.unsent.add(pop);
         }
-        if (!pop.isClaimed()) checks.add(pop);
+        if (!pop.hasAccepted()) checks.add(pop);
         turn.schedule();
         return pop;
     }
 
-    private void claim(PendingPop pop, SessionToLeader in) {
-        pop.claim = new RequestId.BlockedPop(parts.self(), in.id, pop.id, in.hasReceipts);
-        parts.sent().addClaim(pop.claim, in.leader, outcome -> claimEnded(pop, outcome));
+    private void accept(PendingPop pop, SessionToLeader in) {
+        pop.acceptance = new RequestId.BlockedPop(parts.self(), in.id, pop.id, in.hasReceipts);
+        parts.sent().addAcceptance(pop.acceptance, in.leader, outcome -> acceptanceEnded(pop, outcome));
     }
 
     void end(PendingPop pop) {
-        if (!pop.isClaimed()) {
+        if (!pop.hasAccepted()) {
             pop.answerEmpty();
         } else if (!pop.isEntering) {
-            // The claim may still wait for those of older calls.
+            // The acceptance may still wait for those of older calls.
             leave(pop);
         }
     }
@@ -89,7 +91,7 @@ final class WaitingPops {
 
     void remove(PendingPop pop) {
         pops.remove(pop.id);
-        if (pop.claim != null) parts.sent().removeClaim(pop.id);
+        if (pop.acceptance != null) parts.sent().removeAcceptance(pop.id);
         checks.remove(pop);
         if (session != null) session.unsent.remove(pop);
         if (session != null) session.heldOffers.remove(pop);
@@ -117,7 +119,7 @@ final class WaitingPops {
         return parts.machine().version() >= RulesVersion.V6 && !leader.node().equals(parts.self());
     }
 
-    /// Sends the last claims, because only a reply to them shows that nothing was taken.
+    /// Sends the last acceptances, because only a reply to them shows that nothing was taken.
     private void endSession() {
         var ended = session;
         session = null;
@@ -146,10 +148,10 @@ final class WaitingPops {
     void work() {
         var current = session;
         if (current != null) {
-            claimHeldOffers(current);
+            acceptHeldOffers(current);
             while (!current.unsent.isEmpty() && current.hasRoom() && turn.hasTime()) {
                 var pop = current.unsent.removeFirst();
-                if (!pop.isClaimed()) current.enter(pop, registry.nowNanos());
+                if (!pop.hasAccepted()) current.enter(pop, registry.nowNanos());
             }
             if (current.hasNews()) send.accept(current.leader.node(), current.takeMessage());
         }
@@ -201,25 +203,25 @@ final class WaitingPops {
     /// Security settings that this node has not applied yet may end the call, and the element may
     /// have been pushed after they were acknowledged.
     private void offered(@Nullable PendingPop pop) {
-        if (pop == null || pop.isClaimed() || session == null || pop.session != session) return;
+        if (pop == null || pop.hasAccepted() || session == null || pop.session != session) return;
         long version = parts.host().loggedSecurityVersion();
         if (version > parts.host().appliedSecurityVersion()) {
             session.heldOffers.put(pop, version);
         } else {
-            claimOffer(pop, session);
+            acceptOffer(pop, session);
         }
     }
 
-    private void claimOffer(PendingPop pop, SessionToLeader in) {
-        claim(pop, in);
-        in.add(new WaitRequest.Claim(pop.id));
+    private void acceptOffer(PendingPop pop, SessionToLeader in) {
+        accept(pop, in);
+        in.add(new WaitRequest.Accept(pop.id));
     }
 
-    private void claimHeldOffers(SessionToLeader in) {
+    private void acceptHeldOffers(SessionToLeader in) {
         for (var offers = in.heldOffers.entrySet().iterator(); offers.hasNext();) {
             var offer = offers.next();
             if (offer.getValue() > parts.host().appliedSecurityVersion()) return;
-            if (offer.getKey().session == in) claimOffer(offer.getKey(), in);
+            if (offer.getKey().session == in) acceptOffer(offer.getKey(), in);
             offers.remove();
         }
     }
@@ -227,14 +229,14 @@ final class WaitingPops {
     private void removed(PendingPop pop, Outcome outcome) {
         pop.session = null;
         if (outcome instanceof Outcome.Unknown(var why))
-            parts.sent().claimIsUnknown(pop.id, why);
+            parts.sent().acceptanceIsUnknown(pop.id, why);
         else
-            claimEnded(pop, outcome);
+            acceptanceEnded(pop, outcome);
     }
 
-    private void claimEnded(PendingPop pop, Outcome outcome) {
+    private void acceptanceEnded(PendingPop pop, Outcome outcome) {
         if (outcome instanceof Outcome.NotLeader) {
-            // The fence that has released this claim would refuse the session's next ones too.
+            // The fence that has released this acceptance would refuse the session's next ones too.
             if (session != null && parts.sent().isFenced(session.leader, session.id))
                 follow(session.leader);
             resume(pop);
@@ -246,14 +248,14 @@ final class WaitingPops {
 
     /// Lets a call that has taken nothing continue to wait.
     private void resume(PendingPop pop) {
-        boolean hadClaim = pop.isClaimed();
-        if (pop.claim != null) parts.sent().removeClaim(pop.id);
-        pop.claim = null;
+        boolean hadAccepted = pop.hasAccepted();
+        if (pop.acceptance != null) parts.sent().removeAcceptance(pop.id);
+        pop.acceptance = null;
         if (pop.isEnding) {
             pop.answerEmpty();
             return;
         }
-        if (hadClaim && !pop.isChecked) checks.add(pop);
+        if (hadAccepted && !pop.isChecked) checks.add(pop);
         if (session != null && pop.session != session) session.unsent.add(pop);
     }
 }

@@ -75,7 +75,7 @@ final class WaitingReads {
         }
 
         @Override
-        boolean isClaimed() {
+        boolean hasAccepted() {
             return false;
         }
 

@@ -21,9 +21,9 @@
 /// WAITING   → OFFERED    it is the oldest call for an element that is not reserved
 /// WAITING   → SUSPENDED  it would get an offer, but its node lacks the security settings
 /// SUSPENDED → ARRIVED    its node has these settings
-/// OFFERED   → CLAIMED    the call accepts the offer
-/// CLAIMED   → RUNNING    no older offer for the key is open, so the pop becomes a write
-/// CLAIMED   → ARRIVED    the security settings have changed since the offer
+/// OFFERED   → ACCEPTED   the call accepts the offer
+/// ACCEPTED  → RUNNING    no older offer for the key is open, so the pop becomes a write
+/// ACCEPTED  → ARRIVED    the security settings have changed since the offer
 /// RUNNING   → ARRIVED    the pop has taken nothing; the call keeps its place
 /// RUNNING   → removed    the pop has its outcome
 /// others    → removed    the call leaves, or its session is dropped

@@ -70,7 +70,7 @@ final class ReceiptWriter {
         for (var receipt : receiptsOf(unchanged)) {
             var ofNode = kept.computeIfAbsent(receipt.node(), _ -> new KeptOutcomes());
             long bytes = bytesOf(receipt.outcome().valueBytes());
-            if (receipt.index() == Receipts.OF_CLAIM || ofNode.bytes + bytes > shareBytes) continue;
+            if (receipt.index() == Receipts.OF_ACCEPTANCE || ofNode.bytes + bytes > shareBytes) continue;
             ofNode.receipts.addLast(receipt);
             ofNode.bytes += bytes;
         }
@@ -119,7 +119,7 @@ final class ReceiptWriter {
             if (id instanceof RequestId.Forwarded write)
                 receipts.add(new Receipt(write.node(), write.forward(), write.index(), outcome));
             else if (id instanceof RequestId.BlockedPop pop && hasTaken(outcome))
-                receipts.add(new Receipt(pop.node(), pop.call(), Receipts.OF_CLAIM, outcome));
+                receipts.add(new Receipt(pop.node(), pop.call(), Receipts.OF_ACCEPTANCE, outcome));
         }
         return receipts;
     }

@@ -108,7 +108,7 @@ public final class Writes {
     }
 
     /// Adds the pop of a blocking call, which this node performs in this term or never.
-    public void addClaimed(RequestId.BlockedPop id, long term, Command pop, long deadlineNanos,
+    public void addAccepted(RequestId.BlockedPop id, long term, Command pop, long deadlineNanos,
             Consumer<? super Outcome> reply) {
         add(id, parts.order().addresseeOfPop(term), pop, Ack.QUORUM, deadlineNanos, reply);
     }

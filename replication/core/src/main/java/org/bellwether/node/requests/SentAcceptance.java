@@ -5,7 +5,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.raft.Position;
 
 /// The permission for a leader to perform a blocking pop once.
-final class SentClaim extends SentRequest {
+final class SentAcceptance extends SentRequest {
     final long startTick;
     /// When the leader's reply is overdue.
     long dueTick;
@@ -14,7 +14,7 @@ final class SentClaim extends SentRequest {
     /// Whether the log has a receipt without the outcome.
     private boolean hasRun;
 
-    SentClaim(RequestId.BlockedPop id, KnownLeader leader, long startTick,
+    SentAcceptance(RequestId.BlockedPop id, KnownLeader leader, long startTick,
             Consumer<Outcome> caller) {
         super(id.call(), leader, id.wantsReceipt());
         this.session = id.session();
@@ -38,7 +38,7 @@ final class SentClaim extends SentRequest {
         return hasRun;
     }
 
-    /// Lets the call wait again, because the claim has taken nothing.
+    /// Lets the call wait again, because the acceptance has taken nothing.
     void release() {
         caller.accept(new Outcome.NotLeader(null));
     }
