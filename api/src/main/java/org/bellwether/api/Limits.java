@@ -134,7 +134,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int RESP_STALE_BYTES_MAX = 256 * 1024;
     /// Memory that one such key takes in addition to its bytes.
     public static final int RESP_STALE_KEY_BYTES = 64;
-    /// A node that is behind for longer than this tells its Redis clients to drop their caches.
+    /// A node that is behind for longer than this grace period tells its Redis clients to drop
+    /// their caches.
     public static final Duration RESP_COPIES_PATIENCE = Duration.ofSeconds(2);
     /// The names that a Redis client gives to itself, its library or the leader.
     public static final int RESP_NAME_BYTES_MAX = 256;

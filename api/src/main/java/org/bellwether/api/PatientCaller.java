@@ -4,10 +4,11 @@ import java.util.function.Consumer;
 
 /// **Internal:** not for applications.
 ///
-/// A caller of [KeyValueStore#write] whose timeout stands still while the leader is busy with earlier
-/// writes. It suits clients that have chosen no timeout of their own.
+/// A caller of [KeyValueStore#write] whose timeout stands still while the leader is busy with
+/// earlier writes. It suits clients that have chosen no timeout of their own. Its *patience* is a
+/// grace period: the most by which the timeout may grow.
 public interface PatientCaller extends Consumer<Outcome> {
-    /// Returns by how many nanoseconds the timeout may grow while the write waits for its turn.
+    /// Returns the grace period, which is used only while the write waits for its turn.
     long patienceNanos();
 
     /// Whether the client has gone, and the store should drop a write that has had no effect so far.
@@ -17,7 +18,7 @@ public interface PatientCaller extends Consumer<Outcome> {
         return false;
     }
 
-    /// Returns the patience of any caller; 0 if it is no patient one.
+    /// Returns the grace period of any caller; 0 unless it is a [PatientCaller].
     static long patienceOf(Consumer<? super Outcome> caller) {
         return caller instanceof PatientCaller patient ? patient.patienceNanos() : 0;
     }

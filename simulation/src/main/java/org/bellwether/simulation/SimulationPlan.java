@@ -107,12 +107,12 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
     }
 
     private static ClusterConfig config(Chance chance, @Nullable Scenario scenario) {
-        int patienceFactor = scenario != null && scenario.has(Option.LONG_DISK_TIMEOUT) ? 10 : 1;
+        int timeoutFactor = scenario != null && scenario.has(Option.LONG_DISK_TIMEOUT) ? 10 : 1;
         return new ClusterConfig(Duration.ofMillis(10),
                 Duration.ofMillis(chance.between(2, 5) * 10L),
                 Duration.ofMillis(chance.between(25, 40) * 10L),
                 Duration.ofMillis(chance.between(1, 6) * 10L),
-                Duration.ofMillis((long) patienceFactor * chance.between(1_500, 4_000)),
+                Duration.ofMillis((long) timeoutFactor * chance.between(1_500, 4_000)),
                 deadAfter(chance, scenario));
     }
 

@@ -46,7 +46,7 @@ final class TxnClients {
     private static final int WRITERS = 3;
     private static final int WATCHERS = 3;
     /// A client gives up on a node that has crashed.
-    private static final long PATIENCE = World.SECOND;
+    private static final long REPLY_TIMEOUT = World.SECOND;
 
     private final World world;
     private final Chance chance;
@@ -101,7 +101,7 @@ final class TxnClients {
             if (!isAnswered[0]) world.after(0, () -> done.accept(outcome));
             isAnswered[0] = true;
         };
-        world.after(node.isReady() ? PATIENCE : PAUSE,
+        world.after(node.isReady() ? REPLY_TIMEOUT : PAUSE,
                 () -> once.accept(new Outcome.Unknown("silent")));
         if (node.isReady()) node.onLoop(running -> request.accept(running.store(), once));
     }

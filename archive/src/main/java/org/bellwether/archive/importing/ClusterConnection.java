@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// one thread at a time.
 final class ClusterConnection implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(100);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
 
     private final List<Endpoint> nodes;
     private final @Nullable Consumer<String> waiting;
@@ -50,7 +50,7 @@ final class ClusterConnection implements AutoCloseable {
                         && !error.hasCode("CLUSTERDOWN", "TRYAGAIN", "LOADING", "UNKNOWN"))
                     throw new UncheckedIOException(error);
                 var why = "cannot use the cluster at " + endpoint();
-                boolean isLate = System.nanoTime() - since > PATIENCE.toNanos();
+                boolean isLate = System.nanoTime() - since > RETRY_TIMEOUT.toNanos();
                 silentNodes = failed instanceof ServerError ? 0 : silentNodes + 1;
                 // The first failure may be that of an old connection.
                 boolean isDown = silentNodes > nodes.size();

@@ -16,7 +16,7 @@ public final class LiveImport implements AutoCloseable {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration SLOT_CHECK = Duration.ofSeconds(1);
     /// For so long, a first copy that has lost its source is tried again.
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
 
     private final RedisSource source;
     private final ImportOptions options;
@@ -43,7 +43,7 @@ public final class LiveImport implements AutoCloseable {
             try {
                 beginRun();
             } catch (SourceLostException lost) {
-                beginAgain(lost, PATIENCE);
+                beginAgain(lost, RETRY_TIMEOUT);
             }
         });
     }
@@ -77,8 +77,8 @@ public final class LiveImport implements AutoCloseable {
             tasks.start("import-slots", () -> watchSlots(tasks));
     }
 
-    /// @param patience for a source or a cluster that is unavailable; null for no limit
-    private void beginAgain(SourceLostException lost, @Nullable Duration patience) {
+    /// @param retryTimeout for a source or a cluster that is unavailable; null for no limit
+    private void beginAgain(SourceLostException lost, @Nullable Duration retryTimeout) {
         long sinceNanos = System.nanoTime();
         var said = String.valueOf(lost.getMessage());
         reporter.say(said);
@@ -92,7 +92,7 @@ public final class LiveImport implements AutoCloseable {
                         && it.kind() != ImportException.Kind.UNAVAILABLE)
                     throw it;
                 var why = String.valueOf(failed.getMessage());
-                if (patience != null && System.nanoTime() - sinceNanos > patience.toNanos())
+                if (retryTimeout != null && System.nanoTime() - sinceNanos > retryTimeout.toNanos())
                     throw new ImportException(ImportException.Kind.UNAVAILABLE, why);
                 if (!why.equals(said)) reporter.say(why + "; trying again");
                 said = why;
@@ -180,7 +180,7 @@ public final class LiveImport implements AutoCloseable {
                     switchOver(pauses);
                     return;
                 } catch (SourceLostException lost) {
-                    beginAgain(lost, PATIENCE);
+                    beginAgain(lost, RETRY_TIMEOUT);
                 }
             }
         });

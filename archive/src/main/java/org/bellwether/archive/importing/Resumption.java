@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Resumption {
     private static final Duration POLL = Duration.ofMillis(250);
     /// Another process that writes nothing for so long counts as gone.
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
     private final ImportRun run;
     private final RedisSource source;
@@ -44,7 +44,7 @@ final class Resumption {
         }
         var batch = found.batch();
         long writtenNanos = System.nanoTime();
-        while (System.nanoTime() - writtenNanos < PATIENCE.toNanos()) {
+        while (System.nanoTime() - writtenNanos < SILENCE_TIMEOUT.toNanos()) {
             var state = Objects.requireNonNull(claim.read());
             if (!isResumable(state)) return null;
             if (!state.batch().equals(batch)) writtenNanos = System.nanoTime();

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /// The options that `bell lock` and `bell elect` share.
 final class LockOptions {
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
-    private static final long PATIENCE_MILLIS_MIN = 250;
+    private static final long NODE_TIMEOUT_MILLIS_MIN = 250;
 
     @Option(names = "--ttl", paramLabel = "TIME", converter = Durations.class,
             description = "TTL of the lease. If it is not renewed for this long, another process takes over (default: 15s).")
@@ -28,9 +28,9 @@ final class LockOptions {
     }
 
     LockSteps stepsFor(String key, String value) {
-        var patience = Duration.ofMillis(Math.max(PATIENCE_MILLIS_MIN, ttl().toMillis() / 10));
+        var nodeTimeout = Duration.ofMillis(Math.max(NODE_TIMEOUT_MILLIS_MIN, ttl().toMillis() / 10));
         return new HttpLockSteps(new RoamingClient(nodes),
-                new RoamingClient(nodes, first -> nodes.impatientClientOf(first, patience)), key,
+                new RoamingClient(nodes, first -> nodes.impatientClientOf(first, nodeTimeout)), key,
                 value);
     }
 }

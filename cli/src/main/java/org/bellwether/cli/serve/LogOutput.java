@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class LogOutput extends OutputStream {
     private static final int WAITING_BYTES_MAX = 1024 * 1024;
     /// The longest wait for a reader when the process ends.
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
     private final OutputStream target;
     private final ReentrantLock lock = new ReentrantLock();
@@ -122,7 +122,7 @@ final class LogOutput extends OutputStream {
     void awaitWritten() {
         lock.lock();
         try {
-            long left = PATIENCE.toNanos();
+            long left = EXIT_TIMEOUT.toNanos();
             while (left > 0 && (isWriting || !waiting.isEmpty() || dropped > 0))
                 left = changed.awaitNanos(left);
         } catch (InterruptedException ended) {

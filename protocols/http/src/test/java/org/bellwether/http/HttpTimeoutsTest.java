@@ -29,8 +29,8 @@ class HttpTimeoutsTest {
     @TempDir
     Path dir;
 
-    private TestServer server(HttpTimeouts patience) throws Exception {
-        return new TestServer(dir, new TestServer.Setup(1, Limits.DEFAULT, patience));
+    private TestServer server(HttpTimeouts timeouts) throws Exception {
+        return new TestServer(dir, new TestServer.Setup(1, Limits.DEFAULT, timeouts));
     }
 
     /// Sends single bytes until the server closes the connection.

@@ -485,9 +485,9 @@ class KeyValueApiTest {
     @Test
     void aKeyWithATtlExpires() throws Exception {
         // Expiry works after the only node has announced the version that supports it.
-        long patience = System.nanoTime() + 10_000_000_000L;
+        long deadlineNanos = System.nanoTime() + 10_000_000_000L;
         while (server.put("/v1/kv/k?ttl=300ms", "v").statusCode() == 409)
-            assertTrue(System.nanoTime() < patience);
+            assertTrue(System.nanoTime() < deadlineNanos);
         assertEquals(400, server.put("/v1/kv/stays?ttl=1y", "v").statusCode());
         for (var day : List.of("1d", "24h", "1440m")) {
             assertEquals(201, server.put("/v1/kv/" + day + "?ttl=" + day, "v").statusCode());
@@ -498,7 +498,7 @@ class KeyValueApiTest {
         var body = server.get("/v1/kv/stays", "Accept", "application/json").body();
         assertTrue(body.matches("\\{.*\"expires\":\\d+}"), body);
         while (server.get("/v1/kv/k").statusCode() == 200)
-            assertTrue(System.nanoTime() < patience);
+            assertTrue(System.nanoTime() < deadlineNanos);
         server.put("/v1/kv/stays", "w");
         body = server.get("/v1/kv/stays", "Accept", "application/json").body();
         assertTrue(!body.contains("expires"), body);

@@ -88,14 +88,14 @@ final class TestServer implements AutoCloseable {
             .build();
 
     /// @param kind of the event loop; the fastest available if not given
-    record Setup(int members, Limits limits, HttpTimeouts patience, long heldBytesMax,
+    record Setup(int members, Limits limits, HttpTimeouts timeouts, long heldBytesMax,
             EventLoops.Kind kind) {
-        Setup(int members, Limits limits, HttpTimeouts patience) {
-            this(members, limits, patience, FASTEST);
+        Setup(int members, Limits limits, HttpTimeouts timeouts) {
+            this(members, limits, timeouts, FASTEST);
         }
 
-        Setup(int members, Limits limits, HttpTimeouts patience, EventLoops.Kind kind) {
-            this(members, limits, patience, 64L << 20, kind);
+        Setup(int members, Limits limits, HttpTimeouts timeouts, EventLoops.Kind kind) {
+            this(members, limits, timeouts, 64L << 20, kind);
         }
 
         /// Creates a single node whose HTTP clients can use this much memory.
@@ -150,7 +150,7 @@ final class TestServer implements AutoCloseable {
         security = new NodeSecurity(new ClusterSecurity(eventLoop, SecurityRecord.NONE, dir),
                 new NodeTls(SELF, List.of()), _ -> false, () -> 0);
         http = new HttpServer(node.store(), eventLoop, "test", security,
-                new HttpServer.Bounds(setup.patience(), setup.heldBytesMax()));
+                new HttpServer.Bounds(setup.timeouts(), setup.heldBytesMax()));
         http.serveMetrics((_, _, done) -> {
             done.accept("text/plain", new byte[]{'#'});
             return true;

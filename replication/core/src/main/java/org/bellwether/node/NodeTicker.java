@@ -51,7 +51,7 @@ final class NodeTicker {
 
     private void heartbeat() {
         long now = wiring.loop.nanoTime();
-        var diskTimeout = config.diskPatience();
+        var diskTimeout = config.diskTimeout();
         if (wiring.logWriter.hasHungFor(diskTimeout, now)) {
             throw new IllegalStateException(
                     "the disk has not answered for " + diskTimeout.toSeconds() + " s");

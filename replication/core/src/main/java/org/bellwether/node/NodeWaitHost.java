@@ -83,7 +83,7 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
             Consumer<Outcome> reply) {
         long term = Objects.requireNonNull(context.core(), "the node leads").term();
         writes.addAccepted(id, term, command, deadlines.nanosAfter(timeout),
-                PatientCaller.of(deadlines.patienceNanos(timeout), reply));
+                PatientCaller.of(deadlines.graceNanos(timeout), reply));
     }
 
     @Override

@@ -264,9 +264,9 @@ class NodeDiskTest {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, SMALL));
             node.storage.loadsHang = true;
-            var patience = Duration.ofMillis(50);
+            var timeout = Duration.ofMillis(50);
             for (var consistency : List.of(Consistency.LINEARIZABLE, Consistency.LOCAL)) {
-                var outcome = node.store.read(new Read.Get(KEY), consistency, patience)
+                var outcome = node.store.read(new Read.Get(KEY), consistency, timeout)
                         .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 var late = assertInstanceOf(Outcome.Overloaded.class, outcome);
                 assertEquals("this node's disk has not read the key in time", late.what());

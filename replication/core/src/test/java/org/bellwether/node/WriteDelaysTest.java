@@ -24,20 +24,20 @@ class WriteDelaysTest {
     private static final Command PUT = new Command.Put(Bytes.utf8("k"), Bytes.utf8("v"));
 
     private static CompletableFuture<Outcome> write(RunningNode at, Duration timeout,
-            Duration patience) {
-        return write(at, PUT, timeout, patience);
+            Duration gracePeriod) {
+        return write(at, PUT, timeout, gracePeriod);
     }
 
     private static CompletableFuture<Outcome> write(RunningNode at, Command command,
-            Duration timeout, Duration patience) {
+            Duration timeout, Duration gracePeriod) {
         var outcome = new CompletableFuture<Outcome>();
         at.loop.execute(() -> at.node.store().write(command, timeout,
-                PatientCaller.of(patience.toNanos(), outcome::complete)));
+                PatientCaller.of(gracePeriod.toNanos(), outcome::complete)));
         return outcome;
     }
 
     @Test
-    void theyStandStillForPatientCallersOnAllNodes_untilTheirPatienceEnds(@TempDir Path folder)
+    void theyStandStillForPatientCallersOnAllNodes_untilTheirGracePeriodEnds(@TempDir Path folder)
             throws Exception {
         try (var cluster = new LocalCluster(folder, 2)) {
             cluster.awaitReady();
@@ -53,7 +53,8 @@ class WriteDelaysTest {
                 }
                 return code;
             }));
-            // Patience does not end for a write that runs, or that the leader has to answer.
+            // The grace period does not end for a write that runs, or that the leader has to
+            // answer.
             var program = write(leader, new Command.Program(Bytes.utf8("wait")), SHORT,
                     Duration.ofMillis(1));
             started.join();
@@ -61,10 +62,10 @@ class WriteDelaysTest {
             var patient = List.of(write(leader, SHORT, TIMEOUT),
                     write(replica, SHORT, Duration.ofMillis(1)));
             var explicit = replica.store.write(PUT, LONGER);
-            var littlePatience = write(leader, SHORT, LONGER.minus(SHORT));
+            var shortGracePeriod = write(leader, SHORT, LONGER.minus(SHORT));
 
             assertInstanceOf(Outcome.Unknown.class, explicit.join());
-            assertInstanceOf(Outcome.Overloaded.class, littlePatience.join());
+            assertInstanceOf(Outcome.Overloaded.class, shortGracePeriod.join());
             patient.forEach(outcome -> assertFalse(outcome.isDone(), outcome::toString));
             released.complete(null);
             program.join().orThrow();

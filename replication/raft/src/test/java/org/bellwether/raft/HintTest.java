@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /// down.
 class HintTest {
     private static final int HINT = Cores.CONFIG.hintTicksMax();
-    private static final int PATIENCE = Cores.CONFIG.electionTicksMin();
+    private static final int ELECTION_TICKS = Cores.CONFIG.electionTicksMin();
 
     private final Cores cores = new Cores(3).link();
     private final Core leader = cores.elect(cores.n(1));
@@ -56,11 +56,11 @@ class HintTest {
             if (follower != leader) follower.handle(new Event.SpaceToLead(false));
         }
         cores.crash(leader);
-        cores.run(10 * PATIENCE);
+        cores.run(10 * ELECTION_TICKS);
         assertTrue(cores.up().stream().noneMatch(core -> core.raft().leads()));
         assertEquals(1, cores.n(2).raft().term());
         cores.n(2).handle(new Event.SpaceToLead(true));
-        cores.run(4 * PATIENCE);
+        cores.run(4 * ELECTION_TICKS);
         assertTrue(cores.n(2).raft().leads());
     }
 
@@ -100,7 +100,7 @@ class HintTest {
     void leaderWhoseDiskHangsHandsOver() {
         leader.diskWaits = true;
         leader.propose("a");
-        cores.run(PATIENCE + 2);
+        cores.run(ELECTION_TICKS + 2);
         assertFalse(leader.raft().leads());
         var next = cores.elect();
         assertEquals(2, next.raft().term());
@@ -119,7 +119,7 @@ class HintTest {
         leader.diskWaits = true;
         leader.propose("a");
         cores.lose(packet -> packet.message() instanceof Message.TimeoutNow);
-        cores.run(2 * PATIENCE + 2);
+        cores.run(2 * ELECTION_TICKS + 2);
         assertFalse(leader.raft().leads());
     }
 
@@ -128,7 +128,7 @@ class HintTest {
         leader.diskWaits = true;
         for (int i = 0; i < 20; i++) {
             leader.propose("a" + i);
-            cores.run(PATIENCE / 2);
+            cores.run(ELECTION_TICKS / 2);
             leader.sync();
             cores.settle();
         }
@@ -141,7 +141,7 @@ class HintTest {
         leader.diskWaits = true;
         leader.propose("a");
         cores.lose(packet -> packet.message() instanceof Message.TimeoutNow);
-        cores.run(2 * PATIENCE + 2);
+        cores.run(2 * ELECTION_TICKS + 2);
         assertFalse(leader.raft().leads());
         return leader.raft().term();
     }
@@ -152,10 +152,10 @@ class HintTest {
         long term = stepDownBecauseTheDiskHangs();
         int groups = leader.unsyncedGroups();
         cores.isolate(leader);
-        leader.tick(20 * PATIENCE);
+        leader.tick(20 * ELECTION_TICKS);
         for (var other : cores.others(leader))
             leader.receive(other, new Message.VoteReply(term + 1, Message.VoteKind.PRE_VOTE, true));
-        leader.tick(20 * PATIENCE);
+        leader.tick(20 * ELECTION_TICKS);
         assertEquals(term, leader.raft().term());
         assertEquals(groups, leader.unsyncedGroups());
     }
@@ -166,7 +166,7 @@ class HintTest {
         cores.isolate(leader);
         leader.diskWaits = false;
         leader.sync();
-        leader.tick(20 * PATIENCE);
+        leader.tick(20 * ELECTION_TICKS);
         for (var other : cores.others(leader))
             leader.receive(other, new Message.VoteReply(term + 1, Message.VoteKind.PRE_VOTE, true));
         assertEquals(term + 1, leader.raft().term());

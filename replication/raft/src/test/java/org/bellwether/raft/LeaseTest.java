@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Thesis §6.4.1: voters withhold their votes for a while, so that a leader knows that it still
 /// leads. `docs/lease-safety.md` has the proof.
 class LeaseTest {
-    private static final int PATIENCE = Cores.CONFIG.electionTicksMin();
+    private static final int ELECTION_TICKS = Cores.CONFIG.electionTicksMin();
     private static final int HINT = Cores.CONFIG.hintTicksMax();
 
     private final Cores cores = new Cores(3, 1, Cores.CONFIG, Core.Maker.HONEST).link();
@@ -54,7 +54,7 @@ class LeaseTest {
         cores.isolate(leader);
         n2.receive(leader, new Message.Heartbeat(1, 1_000, 0));
         cores.closeLink(leader, n2);
-        for (int tick = 1; tick < PATIENCE; tick++) {
+        for (int tick = 1; tick < ELECTION_TICKS; tick++) {
             n2.tick();
             assertFalse(grants(n2, n3, Message.VoteKind.PRE_VOTE), "tick " + tick);
             assertFalse(grants(n2, n3, Message.VoteKind.VOTE), "tick " + tick);
@@ -81,7 +81,7 @@ class LeaseTest {
         n2.receive(leader, new Message.Heartbeat(1, 1_000, 0));
         n2.receive(n3, new Message.VoteReply(5, Message.VoteKind.VOTE, false));
         assertEquals(5, n2.raft().term());
-        n2.tick(PATIENCE - 1);
+        n2.tick(ELECTION_TICKS - 1);
         assertFalse(grants(n2, n3, Message.VoteKind.VOTE));
         n2.tick();
         assertTrue(grants(n2, n3, Message.VoteKind.VOTE));
@@ -92,7 +92,7 @@ class LeaseTest {
     void electionAfterAClosedLinkWaitsForTheEndOfThePromise() {
         cores.run(1);
         cores.crash(leader);
-        cores.run(PATIENCE - Cores.CONFIG.heartbeatTicks() - 2);
+        cores.run(ELECTION_TICKS - Cores.CONFIG.heartbeatTicks() - 2);
         assertEquals(1, newestTerm(cores));
         cores.run(Cores.CONFIG.heartbeatTicks() + 4 * HINT);
         assertTrue(cores.up().stream().anyMatch(core -> core.raft().leads()));
@@ -103,7 +103,7 @@ class LeaseTest {
     void restartedVoterWaitsAnElectionTimeout() {
         cores.crash(n2);
         n2.start();
-        n2.tick(PATIENCE - 1);
+        n2.tick(ELECTION_TICKS - 1);
         assertFalse(grants(n2, n3, Message.VoteKind.PRE_VOTE));
         assertFalse(grants(n2, n3, Message.VoteKind.VOTE));
         n2.tick();
@@ -116,7 +116,7 @@ class LeaseTest {
             cores.crash(core);
         for (var core : cores.all)
             cores.restart(core);
-        cores.run(PATIENCE - 1);
+        cores.run(ELECTION_TICKS - 1);
         assertEquals(1, newestTerm(cores));
         cores.run(4 * HINT);
         assertTrue(cores.all.stream().anyMatch(core -> core.raft().leads()));
@@ -171,7 +171,7 @@ class LeaseTest {
         });
         n3.receive(leader, new Message.TimeoutNow(1));
         assertEquals(2, n3.raft().term());
-        n3.tick(PATIENCE - 1);
+        n3.tick(ELECTION_TICKS - 1);
         assertEquals(0, questions[0]);
         n3.tick(4 * HINT);
         assertTrue(questions[0] > 0);
@@ -183,7 +183,7 @@ class LeaseTest {
         n2.receive(leader, new Message.Heartbeat(1, 1_000, 0));
         assertTrue(grants(n2, leader, Message.VoteKind.VOTE));
         cores.wire.clear();
-        n2.tick(PATIENCE - 1);
+        n2.tick(ELECTION_TICKS - 1);
         assertEquals(List.of(), cores.wire);
         n2.tick(4 * HINT);
         assertTrue(cores.wire.stream()
@@ -255,7 +255,7 @@ class LeaseTest {
     void failedTransferEndsLeasesForTheRestOfTheTerm() {
         cores.lose(packet -> packet.message() instanceof Message.TimeoutNow);
         leader.handle(new Event.Transfer(n3.id));
-        cores.run(3 * PATIENCE);
+        cores.run(3 * ELECTION_TICKS);
         assertTrue(leader.raft().leads());
         assertFalse(leader.raft().transferring());
         assertEquals(0, leader.raft().leaseRound());
@@ -271,7 +271,7 @@ class LeaseTest {
         cores.lose(packet -> packet.to() == n3 && packet.isAppend());
         leader.propose("a");
         leader.handle(new Event.Transfer(n3.id));
-        cores.run(PATIENCE + 2);
+        cores.run(ELECTION_TICKS + 2);
         assertFalse(leader.raft().transferring());
         assertEquals(leader.raft().round(), leader.raft().leaseRound());
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class LuaBoundsTest {
     private static final LuaLimits SMALL = new LuaLimits(200_000, 4 << 20);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final LuaTestHost runner = new LuaTestHost();
 
@@ -178,7 +178,7 @@ class LuaBoundsTest {
     }
 
     private void runAll(List<String> programs) {
-        assertTimeoutPreemptively(PATIENCE, () -> {
+        assertTimeoutPreemptively(TIMEOUT, () -> {
             for (String program : programs) {
                 try {
                     runner.run("return (function(...) " + program + "\nend)(function(...) "

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PatroniFailoverTest {
     /// Where Debian installs each version.
     private static final Path POSTGRESQL = Path.of("/usr/lib/postgresql");
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @TempDir
     Path dir;
@@ -39,7 +39,7 @@ class PatroniFailoverTest {
     /// One PostgreSQL with its Patroni.
     private record Instance(BellProcess patroni, int port) implements AutoCloseable {
         void awaitResult(String sql, String expected) {
-            Await.within(PATIENCE, patroni::text, () -> {
+            Await.within(TIMEOUT, patroni::text, () -> {
                 try (var psql = BellProcess.startAs(List.of(programs().resolve("psql").toString()),
                         "-XAtq", "-h", "127.0.0.1", "-p",
                         Integer.toString(port), "-U", "postgres", "-c", sql)) {
@@ -49,13 +49,13 @@ class PatroniFailoverTest {
         }
 
         void awaitLog(String text) {
-            Await.within(PATIENCE, patroni::text, () -> patroni.text().contains(text));
+            Await.within(TIMEOUT, patroni::text, () -> patroni.text().contains(text));
         }
 
         /// Patroni stops its PostgreSQL, which would outlive a kill.
         void stop() {
             if (patroni.isAlive()) patroni.signal("TERM");
-            patroni.awaitExitWithin(PATIENCE);
+            patroni.awaitExitWithin(TIMEOUT);
         }
 
         @Override

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
 
 /// A debugger that suspends the JVM of a node at a [KillPoint]. The program therefore needs no hooks for tests.
 public final class Debugger implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String ATTACH = "com.sun.jdi.SocketAttach";
     private static final String LISTENING = "Listening for transport dt_socket at address: ";
 
@@ -66,7 +66,7 @@ public final class Debugger implements AutoCloseable {
         var how = connector.defaultArguments();
         set(how, "hostname", "127.0.0.1");
         set(how, "port", Integer.toString(port));
-        set(how, "timeout", Long.toString(PATIENCE.toMillis()));
+        set(how, "timeout", Long.toString(TIMEOUT.toMillis()));
         try {
             return connector.attach(how);
         } catch (IOException broken) {
@@ -151,16 +151,16 @@ public final class Debugger implements AutoCloseable {
 
     /// Waits until the process is suspended at the point.
     public void awaitThere() {
-        if (isThereWithin(PATIENCE)) return;
-        throw new AssertionError(point + " was not reached within " + PATIENCE + ": "
+        if (isThereWithin(TIMEOUT)) return;
+        throw new AssertionError(point + " was not reached within " + TIMEOUT + ": "
                 + point.text() + "; was there " + passed + " times of " + point.times + "\n"
                 + process.text());
     }
 
     /// @throws AssertionError if the process ended before
-    public boolean isThereWithin(Duration patience) {
+    public boolean isThereWithin(Duration timeout) {
         try {
-            return reached.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return reached.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException notYet) {
             return false;
         } catch (ExecutionException failed) {

@@ -16,7 +16,7 @@ import redis.clients.jedis.csc.CacheConfig;
 /// A Redis client that is connected to one server.
 public interface PlainClient extends AutoCloseable {
     /// Longer than the 5 s after which a node answers that it found no leader.
-    int PATIENCE_MILLIS = 6_000;
+    int TIMEOUT_MILLIS = 6_000;
 
     String set(String key, String value);
 
@@ -31,13 +31,13 @@ public interface PlainClient extends AutoCloseable {
 
     static RedisClient jedis(Address server, DefaultJedisClientConfig.Builder config) {
         return RedisClient.builder().hostAndPort(new HostAndPort(server.host(), server.port()))
-                .clientConfig(config.timeoutMillis(PATIENCE_MILLIS).build()).build();
+                .clientConfig(config.timeoutMillis(TIMEOUT_MILLIS).build()).build();
     }
 
     /// Returns a client that caches the values it reads (`CLIENT TRACKING`).
     static RedisClient jedisWithCache(Address server, DefaultJedisClientConfig.Builder config) {
         return RedisClient.builder().hostAndPort(new HostAndPort(server.host(), server.port()))
-                .clientConfig(config.timeoutMillis(PATIENCE_MILLIS)
+                .clientConfig(config.timeoutMillis(TIMEOUT_MILLIS)
                         .protocol(RedisProtocol.RESP3).build())
                 .cacheConfig(CacheConfig.builder().build()).build();
     }
@@ -64,7 +64,7 @@ public interface PlainClient extends AutoCloseable {
         library.setOptions(ClientOptions.builder()
                 // Otherwise a command waits until its server is back, and is sent again.
                 .autoReconnect(false).build());
-        return library.connect(server.withTimeout(Duration.ofMillis(PATIENCE_MILLIS)).build());
+        return library.connect(server.withTimeout(Duration.ofMillis(TIMEOUT_MILLIS)).build());
     }
 
     record OfLettuce(StatefulRedisConnection<String, String> connection) implements PlainClient {

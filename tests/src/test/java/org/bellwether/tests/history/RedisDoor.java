@@ -22,7 +22,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /// A test client that uses RESP, with one connection to each node. Most replies include the old value, which is
 /// checked, too. Every third request is one of the [KeyScripts].
 final class RedisDoor implements Door {
-    private static final int PATIENCE_MILLIS = 6_000;
+    private static final int TIMEOUT_MILLIS = 6_000;
     private static final Guard ABSENT = new Guard.Absent();
     private static final int SCRIPT_EVERY = 3;
     private static final List<String> ENDINGS = List.of(KeyScripts.FAIL, KeyScripts.EXCEED,
@@ -59,7 +59,7 @@ final class RedisDoor implements Door {
         Jedis made;
         try {
             // The constructor connects.
-            made = new Jedis("127.0.0.1", cluster.resp(node).port(), PATIENCE_MILLIS);
+            made = new Jedis("127.0.0.1", cluster.resp(node).port(), TIMEOUT_MILLIS);
         } catch (JedisConnectionException refused) {
             throw new ConnectException(String.valueOf(refused.getMessage()));
         }

@@ -28,10 +28,10 @@ import redis.clients.jedis.util.SafeEncoder;
 @Timeout(120)
 class RedisOptionsTest {
     private static final String PASSWORD = "correct horse";
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     private static Jedis stranger(Address at) {
-        return new Jedis(at.host(), at.port(), PATIENCE_MILLIS);
+        return new Jedis(at.host(), at.port(), TIMEOUT_MILLIS);
     }
 
     private static Jedis friend(Address at) {

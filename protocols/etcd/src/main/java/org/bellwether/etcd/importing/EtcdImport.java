@@ -37,7 +37,7 @@ public final class EtcdImport {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(500);
     /// Before the switch, a side that fails for so long ends the attempt.
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
     /// A watch that stays behind for so long without an event is opened again.
     private static final int SILENT_POLLS_MAX = 10;
     private static final int RESPONSES_PER_WRITE_MAX = 1_000;
@@ -184,14 +184,14 @@ public final class EtcdImport {
                         + " import` says that the cluster follows the source");
             }
         });
-        persist(PATIENCE, () -> {
+        persist(RETRY_TIMEOUT, () -> {
             followUpTo(sourceRevision());
             reporter.say("compared all keys; " + reconcile() + " had changed meanwhile");
             copyLeases();
         });
         boolean hasEnded = false;
         try {
-            persist(PATIENCE, () -> {
+            persist(RETRY_TIMEOUT, () -> {
                 if (fences) raiseAlarm();
                 copyLeases();
                 followUpTo(sourceRevision());
@@ -214,8 +214,8 @@ public final class EtcdImport {
 
     /// Repeats a task after a broken connection, from the position that the cluster has.
     ///
-    /// @param patience null to try for ever
-    private void persist(@Nullable Duration patience, Task task) {
+    /// @param retryTimeout null to try for ever
+    private void persist(@Nullable Duration retryTimeout, Task task) {
         reported(() -> {
             long failingSince = 0;
             long writes = 0;
@@ -232,7 +232,7 @@ public final class EtcdImport {
                     isHistoryChecked = false;
                     if (isFirst || writer.writes() != writes) failingSince = System.nanoTime();
                     writes = writer.writes();
-                    if (patience != null && System.nanoTime() - failingSince > patience.toNanos())
+                    if (retryTimeout != null && System.nanoTime() - failingSince > retryTimeout.toNanos())
                         throw broken;
                     reporter.progress("trying again: " + broken.getMessage());
                 } catch (InterruptedException interrupted) {

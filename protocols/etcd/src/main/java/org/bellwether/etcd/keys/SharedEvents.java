@@ -30,7 +30,7 @@ public final class SharedEvents {
     private static final int DELIVERIES_MAX = 256;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /// A batch that does not fit by itself fails after this time. Stalled clients are gone by then.
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration DELIVERY_MAX = Duration.ofSeconds(60);
 
     private final KeyValueStore store;
@@ -127,7 +127,7 @@ public final class SharedEvents {
                 ? EventCollector.bytesOf(fragments)
                 : 0);
         boolean mayFitLater = !finished.isEmpty()
-                || System.nanoTime() - batch.queuedNanos < PATIENCE.toNanos();
+                || System.nanoTime() - batch.queuedNanos < MEMORY_TIMEOUT.toNanos();
         if (collected instanceof Collected.OutOfMemory && mayFitLater) {
             isPaused = finished.isEmpty();
         } else {

@@ -11,7 +11,7 @@ import java.time.Duration;
 /// time; a client that reads slowly is slowed down instead. If there is little memory, such clients
 /// [take turns][ClientMemory#mayReadOn].
 public final class UnreadReplies {
-    private static final Duration PATIENCE = Duration.ofMillis(100);
+    private static final Duration GRACE_PERIOD = Duration.ofMillis(100);
 
     private final ClientMemory memory;
     private final ClientMemory.Client client;
@@ -44,7 +44,7 @@ public final class UnreadReplies {
 
     private void watch(Channel channel) {
         lastState = sendState(channel);
-        ClientSocket.of(channel).schedule(PATIENCE, () -> check(channel));
+        ClientSocket.of(channel).schedule(GRACE_PERIOD, () -> check(channel));
     }
 
     private void check(Channel channel) {

@@ -52,7 +52,7 @@ public final class WriteQueue {
     private final KeyValueStore store;
     private final EventLoop loop;
     private final Duration timeoutMax;
-    private final boolean isPatient;
+    private final boolean hasGracePeriod;
     private final Lane small;
     private final Lane large;
     private final Lane returning;
@@ -68,10 +68,10 @@ public final class WriteQueue {
     private long overtakingBytes;
     private boolean checkScheduled;
 
-    /// @param memory    of all clients of the port
-    /// @param isPatient whether the clients choose no timeouts; see [PatientCaller]
-    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory, boolean isPatient) {
-        this.isPatient = isPatient;
+    /// @param memory         of all clients of the port
+    /// @param hasGracePeriod whether the clients choose no timeouts; see [PatientCaller]
+    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory, boolean hasGracePeriod) {
+        this.hasGracePeriod = hasGracePeriod;
         this.memory = memory;
         this.incompleteBytesMax = memory.bytesMax() / INCOMPLETE_SHARE_DIVISOR;
         this.store = store;
@@ -99,7 +99,7 @@ public final class WriteQueue {
         if (command instanceof LeaseEdit.Renew) lane = renewals;
         var limited = timeout.compareTo(timeoutMax) < 0 ? timeout : timeoutMax;
         var write = new QueuedWrite(lane, client, bytes, valuesBytes, reply);
-        if (isPatient) write.patienceNanos = timeoutMax.toNanos() - limited.toNanos();
+        if (hasGracePeriod) write.graceNanos = timeoutMax.toNanos() - limited.toNanos();
         client.submitted(write);
         if (lane == large) write.holdObjects(PART_BYTES * RequestDescription.partCount(command));
         if (lane == inPieces) client.holdBehind(write);
@@ -198,8 +198,8 @@ public final class WriteQueue {
         /// Size of the values in the result, at most.
         final long valuesBytes;
         final Consumer<? super Outcome> reply;
-        private final long beganNanos = isPatient ? 0 : System.nanoTime();
-        long patienceNanos;
+        private final long beganNanos = hasGracePeriod ? 0 : System.nanoTime();
+        long graceNanos;
         private long objectBytes;
 
         QueuedWrite(Lane lane, ClientWrites client, long bytes, long valuesBytes,
@@ -218,16 +218,16 @@ public final class WriteQueue {
 
         @Override
         public long patienceNanos() {
-            return patienceNanos;
+            return graceNanos;
         }
-        /// As in Redis, a patient client may send a command and leave. Once one of its writes is
-        /// dropped, those behind it are too.
+        /// As in Redis, a client without a timeout may send a command and leave. Once one of its
+        /// writes is dropped, those behind it are too.
         @Override
         public boolean isCancelled(boolean isRepeat) {
             if (reply instanceof CancellableCall call) return call.isCancelled(isRepeat);
             var endedNanos = client.inputEndedNanos;
             if (endedNanos == null) return false;
-            client.isCancelled |= isRepeat || !isPatient
+            client.isCancelled |= isRepeat || !hasGracePeriod
                     && (client.isClosed() || endedNanos - beganNanos > HALF_CLOSE_NANOS);
             return client.isCancelled;
         }
@@ -256,8 +256,8 @@ public final class WriteQueue {
         final Command command;
         final Ack ack;
         private long deadlineNanos;
-        /// For this queue. In the store, the write has all of its patience again.
-        private long patienceNanos;
+        /// For this queue. In the store, the write has all of its grace period again.
+        private long graceNanos;
         /// The store's delay that the deadline includes.
         private long delayNanos = store.writeDelayNanos();
 
@@ -266,14 +266,14 @@ public final class WriteQueue {
             this.command = command;
             this.ack = ack;
             this.deadlineNanos = System.nanoTime() + timeout.toNanos();
-            this.patienceNanos = write.patienceNanos;
+            this.graceNanos = write.graceNanos;
         }
 
         Duration timeLeft() {
-            long more = Math.min(store.writeDelayNanos() - delayNanos, patienceNanos);
+            long more = Math.min(store.writeDelayNanos() - delayNanos, graceNanos);
             delayNanos += more;
             deadlineNanos += more;
-            patienceNanos -= more;
+            graceNanos -= more;
             return Duration.ofNanos(deadlineNanos - System.nanoTime());
         }
 

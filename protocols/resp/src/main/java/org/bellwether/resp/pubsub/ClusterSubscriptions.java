@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// answer have confirmed it.
 public final class ClusterSubscriptions {
     /// Clients wait this long for a node that has stopped answering, once.
-    private static final long PATIENCE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long SILENCE_TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
     /// An empty update shows that the node is alive. A lost one is noticed after twice this time.
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     /// The counts of a node are dropped when it is silent for this long.
@@ -109,7 +109,7 @@ public final class ClusterSubscriptions {
         for (var peer : peers) {
             var link = outgoing.get(peer);
             long age = link == null || !link.isAwaited ? 0 : now - link.sentNanos;
-            if (age > PATIENCE_NANOS) notices.onSilent(peer);
+            if (age > SILENCE_TIMEOUT_NANOS) notices.onSilent(peer);
             if (link == null || age > 2 * INTERVAL_NANOS) outgoing.put(peer, new Outgoing());
         }
         Map.copyOf(incoming).forEach((peer, known) -> {

@@ -10,11 +10,11 @@ import org.bellwether.raft.RaftConfig;
 /// @param heartbeat       interval between heartbeats of a leader
 /// @param electionTimeout a voter that hears no leader campaigns after one to two times this
 /// @param hintMax         a voter whose link to the leader closed campaigns within this (ADR 2)
-/// @param diskPatience    a node stops if its disk does not answer for this long
+/// @param diskTimeout     a node stops if its disk does not answer for this long
 /// @param deadAfter       the leader replaces a voter that was silent for this long, if a learner
 ///                        has caught up; zero for never
 public record ClusterConfig(Duration tick, Duration heartbeat, Duration electionTimeout,
-        Duration hintMax, Duration diskPatience, Duration deadAfter) {
+        Duration hintMax, Duration diskTimeout, Duration deadAfter) {
     public static final ClusterConfig DEFAULT = new ClusterConfig(Duration.ofMillis(10),
             Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofMillis(50),
             Duration.ofSeconds(20), Duration.ofMinutes(10));
@@ -30,16 +30,16 @@ public record ClusterConfig(Duration tick, Duration heartbeat, Duration election
                 "dead-after must be longer than the election timeout, or 0 for never");
         require(deadAfter.compareTo(Limits.DEAD_AFTER_MAX) <= 0,
                 "dead-after must be " + Limits.DEAD_AFTER_MAX.toDays() + " days at most");
-        require(diskPatience.compareTo(electionTimeout) > 0,
+        require(diskTimeout.compareTo(electionTimeout) > 0,
                 "disk-patience must be longer than the election timeout");
     }
 
     public ClusterConfig withDeadAfter(Duration silence) {
-        return new ClusterConfig(tick, heartbeat, electionTimeout, hintMax, diskPatience, silence);
+        return new ClusterConfig(tick, heartbeat, electionTimeout, hintMax, diskTimeout, silence);
     }
 
     public ClusterConfig withElectionTimeout(Duration timeout) {
-        return new ClusterConfig(tick, heartbeat, timeout, hintMax, diskPatience, deadAfter);
+        return new ClusterConfig(tick, heartbeat, timeout, hintMax, diskTimeout, deadAfter);
     }
 
     private static void require(boolean holds, String otherwise) {

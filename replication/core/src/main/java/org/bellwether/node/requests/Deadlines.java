@@ -17,7 +17,7 @@ public record Deadlines(Loop loop, Limits limits) {
     }
 
     /// Returns by how many nanoseconds a timeout can grow before it reaches its limit.
-    public long patienceNanos(Duration timeout) {
+    public long graceNanos(Duration timeout) {
         return Duration.ofMillis(limits.timeoutMillisMax()).minus(timeout).toNanos();
     }
 }

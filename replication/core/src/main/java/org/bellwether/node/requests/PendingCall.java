@@ -63,15 +63,16 @@ public class PendingCall {
     }
 
     /// Returns by how many nanoseconds [#postpone] can still move the deadline.
-    public final long patienceNanos() {
+    public final long graceNanos() {
         return reply == null ? 0 : Math.max(0, PatientCaller.patienceOf(reply) - postponedNanos);
     }
 
-    /// Called when the caller's turn has come. Under overload, its patience is nearly used up by then, and
-    /// every write would time out shortly before its end.
+    /// Called when the caller's turn has come. Under overload, its grace period is nearly used up
+    /// by then, and every write would time out shortly before its end.
     ///
-    /// @param extraMillis beyond the patience that the caller had at first; only for a patient one
-    public final void renewPatience(long extraMillis) {
+    /// @param extraMillis beyond the grace period that the caller had at first; only for a
+    ///                    [PatientCaller]
+    public final void renewGracePeriod(long extraMillis) {
         if (reply != null && PatientCaller.patienceOf(reply) > 0)
             postponedNanos = -extraMillis * 1_000_000;
     }
@@ -79,7 +80,7 @@ public class PendingCall {
     /// Moves the deadlines of those calls that have a [PatientCaller].
     public static void postpone(Iterable<? extends PendingCall> calls, long nanos) {
         for (PendingCall call : calls) {
-            long more = Math.min(nanos, call.patienceNanos());
+            long more = Math.min(nanos, call.graceNanos());
             call.deadlineNanos += more;
             call.postponedNanos += more;
         }

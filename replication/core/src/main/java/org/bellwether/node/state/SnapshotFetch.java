@@ -38,7 +38,7 @@ final class SnapshotFetch {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration BACK_OFF = Duration.ofSeconds(1);
     private static final Duration BACK_OFF_MAX = Duration.ofMinutes(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
     /// Much shorter than the time after which the sender closes an idle transfer.
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
@@ -360,7 +360,7 @@ final class SnapshotFetch {
             // close an idle transfer, so this node requests the last slice once more.
             if (!now.hasArrived && nowNanos - now.askedNanos > KEEP_ALIVE.toNanos())
                 request(now, window.lastReceived());
-        } else if (nowNanos - now.heardNanos > PATIENCE.toNanos()) {
+        } else if (nowNanos - now.heardNanos > SILENCE_TIMEOUT.toNanos()) {
             giveUp(now);
         } else if (nowNanos - now.askedNanos > ANSWER_MAX.toNanos()) {
             repeatRequests(now);

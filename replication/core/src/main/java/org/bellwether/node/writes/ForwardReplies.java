@@ -34,8 +34,8 @@ final class ForwardReplies {
     }
 
     /// Returns the caller that stands for the client of the other node.
-    PatientCaller callerOf(RequestId.Forwarded id, long patienceNanos) {
-        return new RemoteCaller(this, id, patienceNanos);
+    PatientCaller callerOf(RequestId.Forwarded id, long graceNanos) {
+        return new RemoteCaller(this, id, graceNanos);
     }
 
     private void add(RequestId.Forwarded id, Outcome outcome) {

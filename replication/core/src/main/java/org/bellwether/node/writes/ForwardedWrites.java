@@ -100,7 +100,7 @@ final class ForwardedWrites {
         var commands = new ArrayList<byte[]>(writes.size());
         for (var write : writes) {
             timeoutNanos = Math.max(timeoutNanos, write.deadlineNanos - nowNanos);
-            write.renewPatience((long) LEADER_TIMEOUTS * limits.timeoutMillisMax());
+            write.renewGracePeriod((long) LEADER_TIMEOUTS * limits.timeoutMillisMax());
             commands.add(write.command.encoded());
             bytes += write.command.bytes;
         }

@@ -220,7 +220,7 @@ public final class LargeValueWrites {
             if (timeLeft().isPositive()) {
                 unanswered++;
                 store.get().write(finish, ack, timeLeft(),
-                        new LastStepCaller(patienceNanos(), this::isCancelled, this::finished));
+                        new LastStepCaller(graceNanos(), this::isCancelled, this::finished));
             } else {
                 answer(whyLate);
             }

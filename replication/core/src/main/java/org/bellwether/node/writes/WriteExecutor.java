@@ -326,7 +326,7 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     private void start(PendingWrite write, Reservation memory) {
         busyTime.skipTo(loop.nanoTime());
-        write.renewPatience(parts.limits().timeoutMillisMax());
+        write.renewGracePeriod(parts.limits().timeoutMillisMax());
         var slow = new OffLoopWrite(write, log.layers(), parts.slicing(), memory);
         state = new AwaitingMemory(slow);
         startThread(slow);

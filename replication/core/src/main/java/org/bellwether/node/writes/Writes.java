@@ -145,7 +145,7 @@ public final class Writes {
         // may not, because the caller needs the reply that is sent at the deadline.
         long graceNanos = forward.ack() == Ack.ALL
                 ? 0
-                : deadlines.patienceNanos(Duration.ofMillis(millis));
+                : deadlines.graceNanos(Duration.ofMillis(millis));
         for (int i = 0; i < forward.commands().size(); i++) {
             var id = new RequestId.Forwarded(from, forward.id(), i, forward.wantsReceipts());
             var reply = stages.replies.callerOf(id, graceNanos);

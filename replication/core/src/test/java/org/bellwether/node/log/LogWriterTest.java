@@ -173,17 +173,17 @@ class LogWriterTest implements LogWriter.Owner {
 
     @Test
     void aDiskDoesNotHangWhileTheMachineIsSuspended() {
-        var patience = Duration.ofSeconds(20);
+        var timeout = Duration.ofSeconds(20);
         writer.submit(entries(2, 2), List.of());
-        assertFalse(writer.hasHungFor(patience, loop.nanos));
+        assertFalse(writer.hasHungFor(timeout, loop.nanos));
         loop.nanos += 3600 * SECOND;
-        assertFalse(writer.hasHungFor(patience, loop.nanos));
+        assertFalse(writer.hasHungFor(timeout, loop.nanos));
         for (int second = 1; second < 20; second++) {
             loop.nanos += SECOND;
-            assertFalse(writer.hasHungFor(patience, loop.nanos));
+            assertFalse(writer.hasHungFor(timeout, loop.nanos));
         }
         loop.nanos += SECOND;
-        assertTrue(writer.hasHungFor(patience, loop.nanos));
+        assertTrue(writer.hasHungFor(timeout, loop.nanos));
     }
 
     /// The entries that were accepted before the disk filled up may need more space than is left

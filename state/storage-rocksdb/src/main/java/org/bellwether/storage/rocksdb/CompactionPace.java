@@ -29,7 +29,7 @@ final class CompactionPace {
     private static final long FILE_BYTES_MAX = 64 << 20;
     private static final long FIRST_LEVEL_BYTES_MAX = 256 << 20;
 
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long GRACE_NANOS = Duration.ofSeconds(5).toNanos();
     /// Listing the files of large tables takes milliseconds.
     private static final long IDLE_CHECK_NANOS = Duration.ofMillis(50).toNanos();
 
@@ -42,7 +42,7 @@ final class CompactionPace {
     private volatile boolean hasLittleSpace;
     private boolean mergesAtOnce;
     private long errorsSeen;
-    private long errorNanos = System.nanoTime() - PATIENCE_NANOS;
+    private long errorNanos = System.nanoTime() - GRACE_NANOS;
     private volatile long checkedNanos;
     private volatile long fileBytes;
     private volatile boolean isShortOfSpace;
@@ -84,7 +84,7 @@ final class CompactionPace {
 
     /// Whether space is lacking for so long that the disk counts as full.
     boolean isStuck() {
-        return lacksSpace && System.nanoTime() - lackingSinceNanos > PATIENCE_NANOS;
+        return lacksSpace && System.nanoTime() - lackingSinceNanos > GRACE_NANOS;
     }
 
     /// Whether all writes must wait for a merge. Deletes write rows too, and could otherwise use up the rest.
@@ -149,7 +149,7 @@ final class CompactionPace {
         long errors = db.getLongProperty("rocksdb.background-errors");
         if (errors != errorsSeen) errorNanos = checkedNanos;
         errorsSeen = errors;
-        return checkedNanos - errorNanos > PATIENCE_NANOS
+        return checkedNanos - errorNanos > GRACE_NANOS
                 && db.getLongProperty("rocksdb.num-running-compactions") > 0;
     }
 

@@ -11,17 +11,19 @@ import org.bellwether.memory.MemoryBudget;
 /// take 190 MB there, and 180 MB in the block cache. The block cache should have at least 4 MB per million keys, for
 /// their indexes and filters; with less, reads load these again. Larger memtables than the default do not help reads.
 ///
-/// @param rowBytes      cache for rows that were read or written recently; 0 for none
-/// @param cacheBytes    cache for blocks of files, with their indexes and filters
-/// @param memtableBytes commits that are collected before they are written to a file
-/// @param memtablesMax  full memtables that may wait to be written before the storage is congested
-/// @param openFilesMax  open files
-/// @param compressed    whether values are compressed on disk, with LZ4
-/// @param compacts      whether files are merged in the background, which needs space for a second copy of them
-/// @param patience      longer reads count as slow; reads from the page cache take microseconds. Zero if every disk
-///                      counts as slow
+/// @param rowBytes          cache for rows that were read or written recently; 0 for none
+/// @param cacheBytes        cache for blocks of files, with their indexes and filters
+/// @param memtableBytes     commits that are collected before they are written to a file
+/// @param memtablesMax      full memtables that may wait to be written before the storage is
+///                          congested
+/// @param openFilesMax      open files
+/// @param compressed        whether values are compressed on disk, with LZ4
+/// @param compacts          whether files are merged in the background, which needs space for a
+///                          second copy of them
+/// @param slowReadThreshold longer reads count as slow; reads from the page cache take
+///                          microseconds. Zero if every disk counts as slow
 public record RocksConfig(long rowBytes, long cacheBytes, long memtableBytes, int memtablesMax,
-        int openFilesMax, boolean compressed, boolean compacts, Duration patience) {
+        int openFilesMax, boolean compressed, boolean compacts, Duration slowReadThreshold) {
     public static final int OPEN_FILES_MIN = 16;
     private static final long MEMTABLE_BYTES_MIN = 64 * 1024;
     private static final int MEMTABLES_MAX = 3;
@@ -35,7 +37,7 @@ public record RocksConfig(long rowBytes, long cacheBytes, long memtableBytes, in
     public static RocksConfig of(MemoryBudget budget) {
         return new RocksConfig(budget.rowCacheBytes(), budget.blockCacheBytes(),
                 budget.memtableBytes() / (MEMTABLES_MAX + 1), MEMTABLES_MAX, DEFAULT.openFilesMax,
-                true, true, DEFAULT.patience);
+                true, true, DEFAULT.slowReadThreshold);
     }
 
     public RocksConfig {
@@ -54,33 +56,33 @@ public record RocksConfig(long rowBytes, long cacheBytes, long memtableBytes, in
 
     public RocksConfig withCacheBytes(long bytes) {
         return new RocksConfig(rowBytes, bytes, memtableBytes, memtablesMax, openFilesMax,
-                compressed, compacts, patience);
+                compressed, compacts, slowReadThreshold);
     }
 
     public RocksConfig withOpenFilesMax(int files) {
         return new RocksConfig(rowBytes, cacheBytes, memtableBytes, memtablesMax, files,
-                compressed, compacts, patience);
+                compressed, compacts, slowReadThreshold);
     }
 
     public RocksConfig withCompressed(boolean yes) {
         return new RocksConfig(rowBytes, cacheBytes, memtableBytes, memtablesMax, openFilesMax, yes,
-                compacts, patience);
+                compacts, slowReadThreshold);
     }
 
     /// For tables that are written once, with little free space. They are merged when they are next opened with
     /// compaction.
     public RocksConfig withoutCompaction() {
         return new RocksConfig(rowBytes, cacheBytes, memtableBytes, memtablesMax, openFilesMax,
-                compressed, false, patience);
+                compressed, false, slowReadThreshold);
     }
 
-    RocksConfig withPatience(Duration longest) {
+    RocksConfig withSlowReadThreshold(Duration longest) {
         return new RocksConfig(rowBytes, cacheBytes, memtableBytes, memtablesMax, openFilesMax,
                 compressed, compacts, longest);
     }
 
     public RocksConfig withRowBytes(long bytes) {
         return new RocksConfig(bytes, cacheBytes, memtableBytes, memtablesMax, openFilesMax,
-                compressed, compacts, patience);
+                compressed, compacts, slowReadThreshold);
     }
 }

@@ -79,7 +79,7 @@ public final class RocksStorage implements Storage {
         this.folder = folder;
         this.config = config;
         this.tuning = tuning;
-        this.slowDiskDetector = new SlowDiskDetector(config.patience());
+        this.slowDiskDetector = new SlowDiskDetector(config.slowReadThreshold());
         this.absent = new AbsentKeys(config.rowBytes() / FILTER_SHARE);
         this.rows = new RowCache(config.rowBytes());
         this.replacement = new DatabaseReplacement(this, drain);

@@ -11,19 +11,19 @@ final class SlowDiskDetector {
     private static final long FOR_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SOON_NANOS = Duration.ofMillis(200).toNanos();
 
-    private final long patienceNanos;
+    private final long thresholdNanos;
     private final AtomicLong lastSlowNanos = new AtomicLong(System.nanoTime() - SOON_NANOS);
     private final long createdNanos = System.nanoTime();
     private final AtomicLong slowUntilNanos = new AtomicLong(createdNanos);
 
-    /// @param patience zero if the disk always counts as slow
-    SlowDiskDetector(Duration patience) {
-        this.patienceNanos = patience.toNanos();
+    /// @param slowReadThreshold zero if the disk always counts as slow
+    SlowDiskDetector(Duration slowReadThreshold) {
+        this.thresholdNanos = slowReadThreshold.toNanos();
     }
 
     /// Records the duration of a read and the time of its end. On any thread.
     void record(long nanos, long nowNanos) {
-        if (nanos <= patienceNanos) return;
+        if (nanos <= thresholdNanos) return;
         long last = lastSlowNanos.getAndSet(nowNanos);
         // Without the duration of this read, which alone may exceed the limit.
         boolean soon = nowNanos - nanos - last < SOON_NANOS;
@@ -32,10 +32,10 @@ final class SlowDiskDetector {
 
     /// Whether [#isSlow] can return true; this needs no clock.
     boolean mayBeSlow() {
-        return patienceNanos == 0 || slowUntilNanos.get() != createdNanos;
+        return thresholdNanos == 0 || slowUntilNanos.get() != createdNanos;
     }
 
     boolean isSlow(long nowNanos) {
-        return patienceNanos == 0 || nowNanos - slowUntilNanos.get() < 0;
+        return thresholdNanos == 0 || nowNanos - slowUntilNanos.get() < 0;
     }
 }

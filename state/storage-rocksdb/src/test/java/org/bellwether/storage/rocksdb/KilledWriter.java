@@ -18,7 +18,7 @@ final class KilledWriter {
 
     static RocksConfig small() {
         return new RocksConfig(1 << 20, 1 << 20, 64 * 1024, 2, 64, true, true,
-                RocksConfig.DEFAULT.patience());
+                RocksConfig.DEFAULT.slowReadThreshold());
     }
 
     static void main(String[] arguments) throws Exception {

@@ -107,7 +107,7 @@ final class MountedChild {
     private static void rewriteRows(Path mount) throws Exception {
         var small = KilledWriter.small();
         var config = new RocksConfig(small.rowBytes(), small.cacheBytes(), 1 << 20, 2, 64, true,
-                true, small.patience());
+                true, small.slowReadThreshold());
         try (var storage = RocksStorage.open(mount.resolve("tables"), config)) {
             Files.write(mount.resolve("ballast"),
                     new byte[(int) mount.toFile().getUsableSpace() - (14 << 20)]);

@@ -218,7 +218,7 @@ class OverloadTest {
     /// Every disk counts as slow.
     @Test
     void missingRowIsLoadedByAnotherThread() throws Exception {
-        var impatient = SMALL.withPatience(Duration.ZERO).withoutCompaction();
+        var impatient = SMALL.withSlowReadThreshold(Duration.ZERO).withoutCompaction();
         try (var storage = open()) {
             fill(storage);
             // A compaction would replace the file whose block was just loaded. Many small files would not all stay open.
@@ -246,7 +246,7 @@ class OverloadTest {
     /// for further loads.
     @Test
     void readFromMemoryDoesNotCountAsSlow() throws Exception {
-        var hasty = SMALL.withPatience(Duration.ofNanos(1));
+        var hasty = SMALL.withSlowReadThreshold(Duration.ofNanos(1));
         try (var storage = RocksStorage.open(temp.resolve("tables"), hasty)) {
             TestCommits.commit(storage, put(1, 10), 1, new Revision(1));
             BatchReplay.flush(storage);
@@ -268,7 +268,7 @@ class OverloadTest {
 
     @Test
     void excessLoadRequestsReturnAtOnce() throws Exception {
-        var impatient = SMALL.withPatience(Duration.ZERO);
+        var impatient = SMALL.withSlowReadThreshold(Duration.ZERO);
         try (var storage = RocksStorage.open(temp.resolve("tables"), impatient)) {
             var gate = new CountDownLatch(1);
             int asked = 2 * Readers.WAITING_MAX;

@@ -41,7 +41,7 @@ class SlowDiskDetectorTest {
     }
 
     @Test
-    void zeroPatienceMeansAlwaysSlow() {
+    void zeroThresholdMeansAlwaysSlow() {
         assertTrue(new SlowDiskDetector(Duration.ZERO).isSlow(now));
     }
 }
