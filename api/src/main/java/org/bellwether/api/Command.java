@@ -521,8 +521,9 @@ public sealed interface Command extends StoreRequest
         }
     }
 
-    /// A program that chooses its commands from what it reads. The leader runs it with its [ProgramRunner], and appends the
-    /// commands that changed something as one [Transaction]. The response is [Result.Output].
+    /// A script, which chooses its commands from what it reads. The leader runs it with its
+    /// [ProgramRunner], and appends the commands that changed something as one [Transaction]. The
+    /// response is [Result.Output].
     record Program(Bytes code) implements Command {
         public Program {
             Objects.requireNonNull(code, "code");
@@ -619,8 +620,9 @@ public sealed interface Command extends StoreRequest
     /// program cannot be started on the data any more. The response is [Result.Done]. Only the leader accepts this command.
     record Upgrade() implements Change {}
 
-    /// Stops the [Program] that the leader is running, which changes nothing then. It does not wait
-    /// behind other writes. The response is [Result.Done], or [Result.Absent] if none runs.
+    /// Stops the [script][Program] that the leader is running, which changes nothing then. It does
+    /// not wait behind other writes. The response is [Result.Done], or [Result.Absent] if none
+    /// runs.
     record StopProgram() implements Change {}
 
     /// Replaces the cluster's security settings. The response is [Result.Done]. Another change in the meantime is a

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// **Internal:** not for applications.
 ///
-/// The keys as one program sees them, with its own changes. No other write is performed while it
+/// The keys as one script sees them, with its own changes. No other write is performed while it
 /// runs. Its changes count only when it has returned, all together.
 ///
 /// Used only by the thread of [ProgramRunner#run], until that returns. Each method may end the run
-/// with an exception of the store, which the program must let pass: its changes are dropped then.
+/// with an exception of the store, which the script must let pass: its changes are dropped then.
 public interface Draft {
     /// Performs a command or a read at once.
     ///
@@ -18,14 +18,14 @@ public interface Draft {
     ///         of a [Command.Program] together have the limits of a transaction
     Outcome perform(Step step);
 
-    /// Drops all changes of this program. It must perform nothing afterwards.
+    /// Drops all changes of this script. It must perform nothing afterwards.
     void discard();
 
-    /// Counts work of the program itself. One step takes about 20 ns. The store can stop a program
+    /// Counts work of the script itself. One step takes about 20 ns. The store can stop a script
     /// only in its methods, so a long computation calls this one every few thousand steps.
     void addSteps(long steps);
 
-    /// Returns the work so far, including that of [#perform]. The program must end soon after
+    /// Returns the work so far, including that of [#perform]. The script must end soon after
     /// [#stepsMax].
     long steps();
 
@@ -34,7 +34,7 @@ public interface Draft {
         return Limits.PROGRAM_STEPS_MAX;
     }
 
-    /// Returns the limit for the program's response.
+    /// Returns the limit for the script's response.
     default int bytesMax() {
         return Limits.ANSWER_BYTES_MAX;
     }
@@ -44,10 +44,10 @@ public interface Draft {
         return Revision.NONE;
     }
 
-    /// Reports the memory that the program holds beside its changes. The store ends the run if the
+    /// Reports the memory that the script holds beside its changes. The store ends the run if the
     /// node lacks it.
     ///
-    /// @param moreBytes that the program is about to need for a moment
+    /// @param moreBytes that the script is about to need for a moment
     default void holdMemory(long bytes, long moreBytes) {}
 
     /// Replaced by [#holdMemory].
@@ -63,7 +63,7 @@ public interface Draft {
     /// Replaced by [#holdMemory].
     default void limitStepMemory(long bytes) {}
 
-    /// Runs a task that uses what belongs to the event loop. If the program runs on another thread,
+    /// Runs a task that uses what belongs to the event loop. If the script runs on another thread,
     /// the loop waits meanwhile. The task must be short, and must not use this draft.
     default <T extends @Nullable Object> T withLoop(Supplier<T> task) {
         return task.get();
@@ -77,7 +77,7 @@ public interface Draft {
         return false;
     }
 
-    /// Ends the program. Keeps for redelivery the elements that it has removed from queues and has
+    /// Ends the script. Keeps for redelivery the elements that it has removed from queues and has
     /// in its replies, if it has changed nothing else.
     ///
     /// @param popId   names the kept elements; null to keep none
@@ -87,7 +87,7 @@ public interface Draft {
         return 0;
     }
 
-    /// Lists keys, with the program's own changes.
+    /// Lists keys, with the script's own changes.
     ///
     /// @return null if this draft cannot do that
     default Result.@Nullable TypedPage scan(Read.ScanDatabase scan) {

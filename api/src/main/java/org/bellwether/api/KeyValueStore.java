@@ -173,7 +173,7 @@ public interface KeyValueStore {
     }
 
     /// Whether version 5 of the cluster's rules is in effect, as far as this node knows. The leader
-    /// then executes each write once, and its programs can run long, list keys and publish.
+    /// then executes each write once, and its scripts can run long, list keys and publish.
     default boolean executesOnLeader() {
         return writeLimits().batchCommandsMax() > limits().batchCommandsMax();
     }

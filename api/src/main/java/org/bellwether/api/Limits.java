@@ -183,7 +183,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int WRITE_PARTS_MIN = 128 * 1024;
     /// … and up to this many if all members have the memory.
     public static final int WRITE_PARTS_MAX = 1024 * 1024;
-    /// For how long a program may run, unless the node's settings say otherwise.
+    /// For how long a script may run, unless the node's settings say otherwise.
     public static final Duration PROGRAM_TIME = Duration.ofSeconds(5);
     /// Number of databases, which are numbered from 0.
     public static final int DATABASES = 16;
@@ -241,12 +241,13 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int SECURITY_BYTES_MAX = 512 * 1024;
     /// Size of a [ScriptRecord], which every membership in the log contains too.
     public static final int SCRIPTS_BYTES_MAX = 1024 * 1024;
-    /// Work of one program, see [Draft#steps]. Its effects are a transaction, so it must not exceed [#TRANSACTION_STEPS_MAX].
+    /// Work of one script, see [Draft#steps]. Its effects are a transaction, so it must not exceed
+    /// [#TRANSACTION_STEPS_MAX].
     public static final int PROGRAM_STEPS_MAX = 2_000_000;
     /// The strings, tables and closures that one script holds. If its draft allows a large
     /// [response][Draft#bytesMax], the limit is three times that, or a fifth of the heap.
     public static final int SCRIPT_MEMORY_BYTES_MAX = 16 * 1024 * 1024;
-    /// The stack of each thread that runs programs. Scripts and their replies recurse up to their
+    /// The stack of each thread that runs scripts. They and their replies recurse up to their
     /// limits, the size of a frame depends on the JIT compiler, and the usual 1 MiB is not always
     /// enough. Only the used part of a stack takes memory.
     public static final long PROGRAM_STACK_BYTES = 16 << 20;
@@ -255,7 +256,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// Memory of a node for the texts of scripts that are not replicated, and as much again for compiled scripts. A 32nd of the
     /// heap each if that is less.
     public static final long SCRIPT_CACHE_BYTES_MAX = 64L * 1024 * 1024;
-    /// After this much work of programs, a node starts no other in the same turn of its loop.
+    /// After this much work of scripts, a node starts no other in the same turn of its loop.
     public static final int TURN_PROGRAM_STEPS = 200_000;
     /// Keys that one log entry evicts.
     public static final int EVICTED_KEYS_MAX = 2_048;

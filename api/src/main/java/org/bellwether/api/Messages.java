@@ -32,7 +32,7 @@ public interface Messages {
         default void lost() {}
     }
 
-    /// Lets the messages that this node publishes from now on follow those of the programs that it
+    /// Lets the messages that this node publishes from now on follow those of the scripts that it
     /// has answered so far, which travel in the log.
     default void publishAfterLog() {}
 

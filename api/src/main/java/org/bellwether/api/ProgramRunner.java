@@ -2,12 +2,13 @@ package org.bellwether.api;
 
 /// **Internal:** not for applications.
 ///
-/// Runs the code of a [Command.Program] or a [Read.Program], which the store does not understand itself.
+/// Runs scripts, which the names in this package call *programs*. The store does not understand the
+/// code of a [Command.Program] or a [Read.Program] itself.
 @FunctionalInterface
 public interface ProgramRunner {
     /// Called on the event loop, so it must not block. A run that takes long is ended, and starts
     /// again on another thread, which reaches the loop through [Draft#withLoop]. Meanwhile the loop
-    /// may call this for programs that only read. So a run must have no effect beside those in the
+    /// may call this for scripts that only read. So a run must have no effect beside those in the
     /// draft.
     ///
     /// @param code may be garbled; an exception refuses the request

@@ -219,8 +219,8 @@ public sealed interface Read extends StoreRequest
         }
     }
 
-    /// A program that only reads. The node that is asked runs it with its [ProgramRunner], on one state of the keys. The response
-    /// is [Result.Output].
+    /// A script that only reads. The node that is asked runs it with its [ProgramRunner], on one
+    /// state of the keys. The response is [Result.Output].
     record Program(Bytes code) implements Read {
         public Program {
             Objects.requireNonNull(code, "code");

@@ -31,7 +31,7 @@ public sealed interface Refusal {
             VALUE("value"),
             /// A value that is too long to return on the event loop.
             RETURNED_VALUE("returned value"),
-            /// All parts of a transaction, or all writes of a program.
+            /// All parts of a transaction, or all writes of a script.
             TRANSACTION("transaction"),
             /// All values in one response.
             ANSWER("answer");

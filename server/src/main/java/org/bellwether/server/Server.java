@@ -153,8 +153,8 @@ public final class Server implements AutoCloseable {
         var http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,
                 tls, transport::isSecurelyLinked, frontEnds::openConnections));
         frontEnds.add("http", folder.http().port() == 0 ? null : folder.http(), http);
-        var scripts = new RespScripts(store, security, config.maintenance().programTime());
-        node.runPrograms(scripts);
+        var scripts = new RespScripts(store, security, config.maintenance().scriptTime());
+        node.runScripts(scripts);
         this.respBackend = new RespBackend(new RespNode(store, store, store, loop), scripts);
         scripts.drawOn(node.memory());
         respBackend.node().drawOn(node.memory());

@@ -8,8 +8,8 @@ import java.util.Set;
 enum ClientKind {
     /// See [Workload].
     REGISTERS,
-    /// The [Workload] sends half of its writes as programs.
-    PROGRAMS,
+    /// The [Workload] sends half of its writes as scripts.
+    SCRIPTS,
     /// See [Accounts].
     ACCOUNTS,
     /// See [Pipelines].
@@ -28,7 +28,7 @@ enum ClientKind {
     HEALTHY_JOBS;
 
     // One in this many seeds has such clients, unless it has others that exclude them.
-    private static final int PROGRAM_SEEDS = 6;
+    private static final int SCRIPT_SEEDS = 6;
     private static final int COLLECTION_SEEDS = 8;
     private static final int CACHE_SEEDS = 7;
     private static final int TXN_SEEDS = 5;
@@ -41,13 +41,13 @@ enum ClientKind {
         var scenario = plan.scenario();
         if (scenario != null && plan.isControlled()) return scenario.clients();
         var kinds = EnumSet.of(REGISTERS);
-        if (Math.floorMod(seed, PROGRAM_SEEDS) == 5) kinds.add(PROGRAMS);
+        if (Math.floorMod(seed, SCRIPT_SEEDS) == 5) kinds.add(SCRIPTS);
         if (Math.floorMod(seed, COLLECTION_SEEDS) == 6) {
             kinds.add(COLLECTIONS);
             return kinds;
         }
         kinds.addAll(List.of(ACCOUNTS, PIPELINES));
-        boolean isNewest = plan.versions().equals(ProgramVersions.NEWEST);
+        boolean isNewest = plan.versions().equals(BinaryVersions.NEWEST);
         if (scenario == null && isNewest && Math.floorMod(seed, MIXED_SEEDS) == 17) {
             kinds.addAll(List.of(CACHE, TRANSACTIONS, JOBS));
         } else if (Math.floorMod(seed, CACHE_SEEDS) == 3) {

@@ -42,7 +42,7 @@ final class JobClients {
             "BLMPOP 0.3 1 # RIGHT COUNT 3", "RPOP #", "LPOP # 2", "LMPOP 2 other # LEFT",
             "BZPOPMIN schedule 0.3", "ZPOPMAX schedule 2")
             .map(line -> RedisCommands.call(line.replace("#", QUEUE).split(" ", -1))).toList();
-    private static final List<String> PROGRAMS = List.of("RPOP batch",
+    private static final List<String> SCRIPTS = List.of("RPOP batch",
             "LRANGE batch 0 -1;DEL batch",
             "LRANGE batch 0 2;LTRIM batch 3 -1",
             "ZRANGEBYSCORE schedule 0 4;ZREMRANGEBYSCORE schedule 0 4");
@@ -93,7 +93,7 @@ final class JobClients {
         scriptedFault = fault;
     }
 
-    /// Lets [#dropNextJob] wait for a pop or a program that begins with this command.
+    /// Lets [#dropNextJob] wait for a pop or a script that begins with this command.
     void aimAt(String command) {
         scriptedRequest = command;
     }
@@ -223,9 +223,9 @@ final class JobClients {
             // A worker that is killed while it waits.
             if (!isStopped && chance.percent(5)) close();
             Consumer<Outcome> reply = outcome -> answer(node, delivery, outcome);
-            if (node.redelivery().coversPrograms() && chance.percent(30)) {
-                request = PROGRAMS.get(chance.below(PROGRAMS.size()));
-                node.store().write(JobPrograms.of(delivery.id(), request), TIMEOUT, reply);
+            if (node.redelivery().coversScripts() && chance.percent(30)) {
+                request = SCRIPTS.get(chance.below(SCRIPTS.size()));
+                node.store().write(JobScripts.of(delivery.id(), request), TIMEOUT, reply);
             } else if (WaitingCall.mayWait(call)) {
                 wait = node.store().await(new WaitingCall(0, delivery.keeping(call)),
                         Consistency.LINEARIZABLE, reply);

@@ -58,7 +58,7 @@ final class SimulatedNode {
     /// Shared by all nodes of a run.
     record Environment(World world, SimulatedNetwork network, Invariants invariants, Wiring wiring,
             ClusterConfig config, MaintenanceConfig maintenance, Limits limits, LogConfig logConfig,
-            ProgramVersions versions, Supplier<NodeId> ids) {}
+            BinaryVersions versions, Supplier<NodeId> ids) {}
 
     /// A copy of a machine's disks, with the state that the invariants knew at that moment.
     record Copy(NodeId node, Map<String, byte[]> log, Map<String, byte[]> tables,
@@ -247,8 +247,9 @@ final class SimulatedNode {
         process.start();
     }
 
-    /// In some runs, founding nodes start with the previous program, and get the new one at a restart. That must
-    /// follow the first write: until then the cluster is new, and takes the rules of its leader without asking.
+    /// In some runs, founding nodes start with the previous binary, and get the new one at a
+    /// restart. That must follow the first write: until then the cluster is new, and takes the
+    /// rules of its leader without asking.
     private int machineVersion() {
         isUpgraded |= environment.world().counts().get(FaultCounts.Kind.WRITES_APPLIED) > 0;
         var versions = environment.versions();

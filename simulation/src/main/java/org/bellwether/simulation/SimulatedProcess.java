@@ -47,7 +47,7 @@ final class SimulatedProcess {
 
     /// The state of the disks when the process starts.
     ///
-    /// @param versionMax the newest version of the rules that its program knows
+    /// @param versionMax the newest version of the rules that its binary knows
     record Start(Identity identity, JoinRecord joinRecord, MemoryStorage tables, int versionMax) {}
 
     record Listeners(Runnable afterTurn, Consumer<Throwable> onHalt) {}
@@ -97,7 +97,7 @@ final class SimulatedProcess {
 
     void start() {
         node.onEvent(this::observe);
-        node.runPrograms(environment.wiring().newProgramRunner(node.store()));
+        node.runScripts(environment.wiring().newScriptRunner(node.store()));
         loop.execute(() -> node.start(() -> isReady = true));
     }
 

@@ -52,7 +52,7 @@ public final class Simulation {
     private final Accounts accounts;
     private final Pipelines pipelines;
     private final WallClocks wallClocks;
-    private final @Nullable ProgramClients programClients;
+    private final @Nullable ScriptWorkload scriptWorkload;
     private final @Nullable CollectionClients collectionClients;
     private final @Nullable CacheClients cacheClients;
     private final @Nullable FailoverClients failoverClients;
@@ -124,14 +124,14 @@ public final class Simulation {
         this.workload = new Workload(world, chance.split(), nodes, invariants, plan.mix());
         var language = wiring.language();
         this.clientKinds = ClientKind.of(seed, plan);
-        if (language == null && has(ClientKind.PROGRAMS)) workload.usePrograms();
+        if (language == null && has(ClientKind.SCRIPTS)) workload.useScripts();
         var ofAccounts = chance.split();
         this.pipelines = new Pipelines(world, chance.split(), nodes);
         this.wallClocks = new WallClocks(world, chance.split(), clocks);
         this.accounts = new Accounts(world, ofAccounts, nodes, invariants, wallClocks);
-        this.programClients = language == null
+        this.scriptWorkload = language == null
                 ? null
-                : new ProgramClients(world, chance.split(), nodes, language);
+                : new ScriptWorkload(world, chance.split(), nodes, language);
         this.collectionClients = has(ClientKind.COLLECTIONS)
                 ? new CollectionClients(world, chance.split(), nodes, invariants.tables(),
                         wallClocks)
@@ -176,7 +176,7 @@ public final class Simulation {
         accounts.stop();
         pipelines.stop();
         if (failoverClients != null) failoverClients.stop();
-        if (programClients != null) programClients.stop();
+        if (scriptWorkload != null) scriptWorkload.stop();
         if (cacheClients != null) cacheClients.stop();
         if (txnClients != null) txnClients.stop();
         if (leaseClients != null) leaseClients.stop();
@@ -198,7 +198,7 @@ public final class Simulation {
         if (has(ClientKind.PIPELINES)) pipelines.start();
         if (collectionClients != null) collectionClients.start(faultInjector::largeWriteBegins);
         if (failoverClients != null) failoverClients.start();
-        if (programClients != null) programClients.start();
+        if (scriptWorkload != null) scriptWorkload.start();
         if (cacheClients != null) cacheClients.start();
         if (txnClients != null) txnClients.start();
         if (leaseClients != null) leaseClients.start();
@@ -236,8 +236,8 @@ public final class Simulation {
                 () -> workload.isIdle() && accounts.isIdle() && pipelines.isIdle());
         if (failoverClients != null)
             await(deadline, "all patient clients are answered", failoverClients::isIdle);
-        if (programClients != null)
-            await(deadline, "all programs are answered", programClients::isIdle);
+        if (scriptWorkload != null)
+            await(deadline, "all programs are answered", scriptWorkload::isIdle);
         if (txnClients != null) {
             await(deadline, "all transactions are answered and watched", txnClients::isIdle);
             if (world.violation() == null) txnClients.judge();
@@ -384,7 +384,7 @@ public final class Simulation {
 
     private void checkHistories() {
         workload.histories().forEach(this::checkHistory);
-        if (programClients != null) programClients.histories().forEach(this::checkHistory);
+        if (scriptWorkload != null) scriptWorkload.histories().forEach(this::checkHistory);
         String why = problem(
                 RevisionOrder.check(workload.claims(), workload.unknownDeletes()));
         if (why != null) world.violated("the revisions contradict each other: " + why);

@@ -24,7 +24,7 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
         ClusterConfig config, MaintenanceConfig maintenance,
         Limits limits, LogConfig logConfig, SimulatedNetwork.Weather weather, Workload.Mix mix,
         int diskMicros, int clockDriftPerMille, boolean leaseReads,
-        ProgramVersions versions, @Nullable Scenario scenario) {
+        BinaryVersions versions, @Nullable Scenario scenario) {
     /// The scenarios that a seed can choose.
     static final List<Scenario> SCENARIOS = List.of(SnapshotScenarios.SNAPSHOT_OVERTAKEN,
             SnapshotScenarios.LATE_SYNC_REPORT, LeadershipScenarios.CANDIDATE_WITHOUT_REPLIES,
@@ -49,7 +49,7 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
         int slowness = weather.delayMicrosMax() < FAR_MICROS ? 1 : 4;
         long harm = (long) slowness * chance.between(3, 9) * World.SECOND;
         long between = (long) slowness * chance.between(60, 900) * World.MILLI;
-        var versions = plays ? ProgramVersions.NEWEST : ProgramVersions.of(chance);
+        var versions = plays ? BinaryVersions.NEWEST : BinaryVersions.of(chance);
         var maintenance = scenario != null ? maintenanceOf(scenario) : maintenance(chance);
         if (versions.upgrades()) {
             maintenance = maintenance
@@ -69,8 +69,8 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
                 scenario.has(Option.SLOW_NETWORK) ? 3 * FAR_MICROS : chance.between(2_000, 4_000));
         var mix = new Workload.Mix(5, 2, 8_000, 40, 50, 10, 10, VALUE_BYTES_MAX, 1_000);
         var versions = scenario.has(Option.VERSION_4)
-                ? new ProgramVersions(RulesVersion.V4, RulesVersion.NEWEST)
-                : ProgramVersions.NEWEST;
+                ? new BinaryVersions(RulesVersion.V4, RulesVersion.NEWEST)
+                : BinaryVersions.NEWEST;
         return new SimulationPlan(scenario.nodes(), 0, 0, 0, config(chance, scenario),
                 maintenanceOf(scenario), limits(chance, true),
                 new LogConfig(2 * Disk.BLOCK_BYTES, 4 * KIB, 4 * KIB), weather, mix,

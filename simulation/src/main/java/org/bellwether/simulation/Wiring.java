@@ -18,23 +18,25 @@ import org.jspecify.annotations.Nullable;
 /// The parts of a node in which a test may plant a bug. They are between the node and the
 /// [Invariants].
 ///
-/// @param cores    creates the consensus cores
+/// @param cores           creates the consensus cores
 /// @param checksumQuorums creates the parts that find nodes with wrong tables
-/// @param leases   creates the leases of leaders
-/// @param orders   creates the parts that keep writes in order while leadership moves
-/// @param safeguards creates the parts that keep what is not committed from clients
-/// @param logs     wraps a node's log
-/// @param storages wraps a node's tables
-/// @param scenario played by every run instead of random faults; with null the seed decides
-/// @param blind    whether the invariants report nothing, so that only the clients can find a bug
-/// @param language of the programs that additional clients send in every run; null for no such clients
-/// @param redelivery decides which popped elements return
-/// @param voters   decides which members should vote
+/// @param leases          creates the leases of leaders
+/// @param orders          creates the parts that keep writes in order while leadership moves
+/// @param safeguards      creates the parts that keep what is not committed from clients
+/// @param logs            wraps a node's log
+/// @param storages        wraps a node's tables
+/// @param scenario        played by every run instead of random faults; with null the seed decides
+/// @param blind           whether the invariants report nothing, so that only the clients can find
+///                        a bug
+/// @param language        of the scripts that additional clients send in every run; null for no
+///                        such clients
+/// @param redelivery      decides which popped elements return
+/// @param voters          decides which members should vote
 public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums,
         Supplier<Lease> leases,
         Supplier<WriteOrder> orders, Supplier<WriteSafeguards> safeguards, PerNode<LogStore> logs,
         PerNode<Storage> storages,
-        @Nullable Scenario scenario, boolean blind, @Nullable ProgramLanguage language,
+        @Nullable Scenario scenario, boolean blind, @Nullable ScriptLanguage language,
         RedeliveryRules redelivery, VoterRules voters) {
     public static final Wiring REAL = new Wiring(CoreFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
@@ -104,7 +106,7 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
                 language, redelivery, voters);
     }
 
-    public Wiring withLanguage(ProgramLanguage language) {
+    public Wiring withLanguage(ScriptLanguage language) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);
@@ -120,8 +122,8 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
                 scenario, blind, language, redelivery, voters);
     }
 
-    ProgramRunner newProgramRunner(KeyValueStore node) {
-        return JobPrograms
-                .before(language == null ? CommandPrograms::run : language.newRunner(node));
+    ProgramRunner newScriptRunner(KeyValueStore node) {
+        return JobScripts
+                .before(language == null ? CommandScripts::run : language.newRunner(node));
     }
 }

@@ -52,7 +52,7 @@ final class Workload {
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
     private int keysMade;
     private int valuesMade;
-    private boolean usesPrograms;
+    private boolean usesScripts;
     private long requests;
     private boolean stopped;
 
@@ -283,11 +283,11 @@ final class Workload {
     private void submit(int client, SimulatedNode node, List<Part> parts, Command command) {
         var asked = ask(client, node, parts, false, null);
         var ack = pickAck(command);
-        if (usesPrograms && ack != Ack.LEADER && command instanceof Command.Single single
+        if (usesScripts && ack != Ack.LEADER && command instanceof Command.Single single
                 && chance.percent(50)) {
             world.counts().count(FaultCounts.Kind.PROGRAMS);
-            node.onLoop(it -> it.store().write(CommandPrograms.of(single), ack, timeout(),
-                    outcome -> answered(asked, CommandPrograms.outcomeOf(single, outcome))));
+            node.onLoop(it -> it.store().write(CommandScripts.of(single), ack, timeout(),
+                    outcome -> answered(asked, CommandScripts.outcomeOf(single, outcome))));
         } else {
             node.onLoop(
                     it -> it.store().write(command, ack, timeout(),
@@ -295,9 +295,9 @@ final class Workload {
         }
     }
 
-    /// Sends half of the writes as programs from now on.
-    void usePrograms() {
-        usesPrograms = true;
+    /// Sends half of the writes as scripts from now on.
+    void useScripts() {
+        usesScripts = true;
     }
 
     private Ack pickAck(Command command) {

@@ -23,7 +23,7 @@ final class JobScenarios {
     static final Scenario NODE_IS_LOST = Scenario
             .of("loss of a worker's node", JobScenarios::loseNode).withNodes(4)
             .withClients(ClientKind.JOBS).with(Option.DEAD_VOTER_REPLACEMENT);
-    /// Like [#OWN_NODE_CRASHES], for jobs from a sorted set or a program.
+    /// Like [#OWN_NODE_CRASHES], for jobs from a sorted set or a script.
     static final List<Scenario> OTHER_TAKES = List.of(crashAfter("BZPOPMIN"),
             crashAfter("ZRANGEBYSCORE"), crashAfter("LRANGE"));
 

@@ -92,7 +92,7 @@ record CrashedNode(Map<String, byte[]> log, Map<String, byte[]> tables,
                             : Wiring.REAL.withStorages((_, tables) -> new SmallHeap(tables, world)),
                     plan.config(),
                     upkeep, plan.limits(), new LogConfig(256 << 10, 4096, 64 << 10),
-                    ProgramVersions.NEWEST, () -> ids[0]);
+                    BinaryVersions.NEWEST, () -> ids[0]);
             for (int i = 0; i < count; i++) {
                 var clock = new SimulatedLoop.Clock(world, 1000, World.SECOND);
                 var node = new SimulatedNode(site, i, cluster, chance.split(),

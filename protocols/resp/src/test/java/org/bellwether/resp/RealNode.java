@@ -92,7 +92,7 @@ public final class RealNode implements AutoCloseable {
                 (_, _) -> "nowhere",
                 LegacyRules.ALL, ReplaceableParts.standard()));
         var scripts = new RespScripts(node.store(), ClusterSecurity.alwaysOpen(eventLoop));
-        node.runPrograms(scripts);
+        node.runScripts(scripts);
         var backend = new RespBackend(
                 new RespNode(node.store(), node.store(), node.store(), eventLoop), scripts);
         backend.node().setRedelivery(node.redelivery());

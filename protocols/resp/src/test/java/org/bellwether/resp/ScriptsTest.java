@@ -512,7 +512,7 @@ class ScriptsTest extends FakeNodeFixture {
     }
 
     @Test
-    void garbledProgramIsRefused() throws Exception {
+    void garbledScriptIsRefused() throws Exception {
         var seen = new CompletableFuture<Bytes>();
         node.store(store -> {
             var runner = store.programs;

@@ -77,7 +77,7 @@ class SeveralNodesTest {
         backend.node().setRedelivery(node.node.redelivery());
         servers.add(new RespServer(backend, "test", RespConfig.DEFAULT));
         loops.next().execute(() -> {
-            node.node.runPrograms(scripts);
+            node.node.runScripts(scripts);
             backend.start();
         });
         addresses.put(node,

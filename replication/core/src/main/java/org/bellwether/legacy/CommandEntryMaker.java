@@ -44,14 +44,14 @@ final class CommandEntryMaker implements EntryMaker {
         int waiting = inbox.size();
         var turn = beginTurn(raft.last().index());
         var stamp = leading.stamp();
-        var programs = new ProgramTurn(parts.state().machine(), context.programRunner(), turn,
+        var scripts = new ScriptTurn(parts.state().machine(), context.scriptRunner(), turn,
                 stamp, reserve);
         if (onlyForwarded) {
-            inbox.takeForwardedWhile(programs::accepts);
+            inbox.takeForwardedWhile(scripts::accepts);
         } else {
-            inbox.takeWhile(programs::accepts);
+            inbox.takeWhile(scripts::accepts);
         }
-        var writes = admit(programs.finish(), turn.refusal());
+        var writes = admit(scripts.finish(), turn.refusal());
         if (writes.isEmpty()) {
             // No entry will be applied that starts the next turn.
             if (inbox.size() != waiting && inbox.size() > 0) context.scheduleTurn();

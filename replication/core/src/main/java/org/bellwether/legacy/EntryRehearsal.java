@@ -19,7 +19,7 @@ import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
 
-/// Performs commands as the next entries will, in a [DryRun]. It runs programs on that state, and
+/// Performs commands as the next entries will, in a [DryRun]. It runs scripts on that state, and
 /// records their writes as a transaction for the log.
 public final class EntryRehearsal {
     /// A transaction needs a step.
@@ -30,10 +30,11 @@ public final class EntryRehearsal {
     private final LoggedCommands logged;
     private boolean isSpoiled;
 
-    /// The result and the effects of a program.
+    /// The result and the effects of a script.
     ///
     /// @param outcome for its caller, once `effects` is applied
-    /// @param effects has the same effect on the state before the program; null if the outcome is a refusal
+    /// @param effects has the same effect on the state before the script; null if the outcome is a
+    ///                refusal
     /// @param steps   see [org.bellwether.api.Draft#steps]
     public record Recorded(Outcome outcome, Command.@Nullable Transaction effects, long steps) {}
 
@@ -43,13 +44,13 @@ public final class EntryRehearsal {
         this.logged = new LoggedCommands(dryRun.executor());
     }
 
-    /// Whether this holds changes that a program has taken back, or a part of a command. Nothing
+    /// Whether this holds changes that a script has taken back, or a part of a command. Nothing
     /// more can be performed then.
     public boolean isSpoiled() {
         return isSpoiled;
     }
 
-    /// Called if the entries will not contain the effects of the last program.
+    /// Called if the entries will not contain the effects of the last script.
     void spoil() {
         isSpoiled = true;
     }
@@ -97,7 +98,7 @@ public final class EntryRehearsal {
         return dryRun.steps();
     }
 
-    /// Runs a program that may write.
+    /// Runs a script that may write.
     public Recorded run(ProgramRunner runner, Bytes code) {
         if (isSpoiled) throw new IllegalStateException("a program has discarded its changes");
         var recorder = new EffectsRecorder();

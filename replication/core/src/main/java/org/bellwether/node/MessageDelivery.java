@@ -15,7 +15,7 @@ import org.bellwether.raft.Raft;
 import org.bellwether.transport.PeerMessage.Published;
 
 /// Delivers messages to the listeners of this node, in the order in which a client has published
-/// them. Those of programs travel in the log, and the others take a faster way. So each of these
+/// them. Those of scripts travel in the log, and the others take a faster way. So each of these
 /// names the entry that it follows, and waits here until that is applied.
 final class MessageDelivery {
     /// The entry may never be applied, and messages must also arrive without a quorum.
@@ -87,7 +87,7 @@ final class MessageDelivery {
                 || core.termAt(applied) != core.term();
     }
 
-    /// Returns an index up to which the log has all programs that this node has answered. A replica
+    /// Returns an index up to which the log has all scripts that this node has answered. A replica
     /// gets an outcome before it knows of the commit.
     long answeredIndex(Raft core) {
         return core.leads() ? state.storage().appliedIndex() : core.last().index();

@@ -269,7 +269,7 @@ public final class Node {
     }
 
     /// Sets the runner for the scripts of clients. Call this before [#start].
-    public void runPrograms(ProgramRunner runner) {
+    public void runScripts(ProgramRunner runner) {
         wiring.scriptRunner = runner;
     }
 

@@ -283,7 +283,7 @@ final class NodeWiring {
         }
 
         @Override
-        public ProgramRunner programRunner() {
+        public ProgramRunner scriptRunner() {
             return scriptRunner;
         }
 

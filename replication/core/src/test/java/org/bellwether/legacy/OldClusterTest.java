@@ -2,11 +2,11 @@ package org.bellwether.legacy;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.bellwether.node.LocalCluster.await;
-import static org.bellwether.node.ProgramsTest.KEY;
-import static org.bellwether.node.ProgramsTest.numberIn;
-import static org.bellwether.node.ProgramsTest.read;
-import static org.bellwether.node.ProgramsTest.send;
-import static org.bellwether.node.ProgramsTest.textIn;
+import static org.bellwether.node.ScriptExecutionTest.KEY;
+import static org.bellwether.node.ScriptExecutionTest.numberIn;
+import static org.bellwether.node.ScriptExecutionTest.read;
+import static org.bellwether.node.ScriptExecutionTest.send;
+import static org.bellwether.node.ScriptExecutionTest.textIn;
 import static org.bellwether.node.state.MachineUpgradeTest.awaitMarkers;
 import static org.bellwether.node.state.MachineUpgradeTest.awaitVersion;
 import static org.bellwether.node.state.MachineUpgradeTest.restart;

@@ -141,7 +141,7 @@ public final class LocalCluster implements AutoCloseable {
                             (view, head) -> wrongTablesArchive.keep(view, head),
                             LegacyRules.ALL, ReplaceableParts.standard()));
             this.store = new StoreFutures(node.store(), loop, Runnable::run);
-            node.runPrograms(ProgramsTest::run);
+            node.runScripts(ScriptExecutionTest::run);
             beforeStart.accept(this);
             var started = new CompletableFuture<Void>();
             loop.execute(() -> node.start(() -> started.complete(null)));

@@ -17,7 +17,7 @@ import org.bellwether.node.LocalCluster.RunningNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Timeouts of writes that wait behind a slow program.
+/// Timeouts of writes that wait behind a slow script.
 class WriteDelaysTest {
     private static final Duration SHORT = Duration.ofSeconds(1);
     private static final Duration LONGER = Duration.ofMillis(1_500);
@@ -45,7 +45,7 @@ class WriteDelaysTest {
             var replica = cluster.replica();
             var started = new CompletableFuture<Void>();
             var released = new CompletableFuture<Void>();
-            leader.loop.execute(() -> leader.node.runPrograms((code, draft) -> {
+            leader.loop.execute(() -> leader.node.runScripts((code, draft) -> {
                 started.complete(null);
                 while (!released.isDone()) {
                     draft.addSteps(100_000);
@@ -55,7 +55,7 @@ class WriteDelaysTest {
             }));
             // The grace period does not end for a write that runs, or that the leader has to
             // answer.
-            var program = write(leader, new Command.Program(Bytes.utf8("wait")), SHORT,
+            var script = write(leader, new Command.Program(Bytes.utf8("wait")), SHORT,
                     Duration.ofMillis(1));
             started.join();
 
@@ -68,7 +68,7 @@ class WriteDelaysTest {
             assertInstanceOf(Outcome.Overloaded.class, shortGracePeriod.join());
             patient.forEach(outcome -> assertFalse(outcome.isDone(), outcome::toString));
             released.complete(null);
-            program.join().orThrow();
+            script.join().orThrow();
             patient.forEach(outcome -> outcome.join().orThrow());
         }
     }

@@ -236,7 +236,7 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
     ///
     /// @throws IllegalArgumentException unless it is positive
     public ServerConfig withScriptTime(Duration time) {
-        return with(storage, cluster, maintenance.withProgramTime(time));
+        return with(storage, cluster, maintenance.withScriptTime(time));
     }
 
     /// Sets how much of the log is kept for replicas that are slightly behind.

@@ -82,7 +82,7 @@ final class CoordinationRecorder {
         topic = newTopic;
     }
 
-    /// Performs a write. A program publishes its code as a message.
+    /// Performs a write. A script publishes its code as a message.
     void write(Command command) {
         write(command, (code, draft) -> {
             draft.publish(Bytes.utf8("channel"), code);

@@ -25,7 +25,7 @@ import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 
 /// Records the log of version 7: transactions whose commands share a revision, and the elements
-/// that programs take from queues.
+/// that scripts take from queues.
 final class Version7Recorder {
     /// `%` stands for a key with a history.
     private static final List<String> CALLS = List.of("RPUSH % a b", "LPOP % 2", "HSET % f v",

@@ -17,7 +17,7 @@ public interface PopTracker {
 
     /// Whether scripts, transactions and sorted sets have redelivery. Only the leader learns which
     /// keys a script uses.
-    boolean coversPrograms();
+    boolean coversScripts();
 
     /// Whether a pop would run without protection now, because too many are not confirmed.
     boolean isFull();

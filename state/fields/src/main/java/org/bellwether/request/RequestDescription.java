@@ -87,7 +87,7 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
 
     /// Returns how many stored values the result of a write may contain. The value in a failed
     /// condition counts only in a transaction; otherwise clients do not get it. Most calls and
-    /// programs return a number, and the leader limits their outputs of one turn together.
+    /// scripts return a number, and the leader limits their outputs of one turn together.
     public static long returnedValuesMax(StoreRequest request) {
         if (request instanceof Once once) return returnedValuesMax(once.command());
         if (request instanceof Command.InDatabase it) return returnedValuesMax(it.command());

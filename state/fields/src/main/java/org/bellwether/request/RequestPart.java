@@ -46,7 +46,7 @@ public record RequestPart(int database, StoreRequest request) {
                 || request instanceof Command.Expire expire && expire.givesBack();
     }
 
-    /// Returns the keys that the part reads and writes. Those of a program show only when it runs.
+    /// Returns the keys that the part reads and writes. Those of a script show only when it runs.
     /// Requests with ranges have [#rangeUses] instead.
     public KeyUse keyUse() {
         return switch (request) {

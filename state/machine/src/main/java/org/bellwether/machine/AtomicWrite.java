@@ -38,8 +38,9 @@ import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/// One write while the leader executes it: a command, a transaction or a program. If any part exceeds
-/// a limit, the whole write ends with a [WorkLimitException], and its [OpenEntry] takes it back.
+/// One write while the leader executes it: a command, a transaction or a script. If any part
+/// exceeds a limit, the whole write ends with a [WorkLimitException], and its [OpenEntry] takes it
+/// back.
 final class AtomicWrite implements Draft {
     /// The objects of a step.
     private static final int STEP_STEPS = 20;
@@ -64,7 +65,7 @@ final class AtomicWrite implements Draft {
     private boolean hasGrown;
     private boolean isDiscarded;
     private boolean isNoted;
-    /// What has ended a program. Its runner may have caught or wrapped it.
+    /// What has ended a script. Its runner may have caught or wrapped it.
     private @Nullable RuntimeException interruption;
 
     AtomicWrite(OpenEntry entry, CommandExecutor execution, ChangedKeyspace keyspace,
@@ -281,7 +282,7 @@ final class AtomicWrite implements Draft {
                 throw new WorkLimitException(over);
             bytes += outcome.valueBytes();
             requireFits(bytes);
-            entry.setProgramBytes(bytes);
+            entry.setScriptBytes(bytes);
             outcomes.add(outcome);
             if (outcome instanceof Outcome.Applied(Result.Output(var reply), var _))
                 replies.add(reply);
@@ -300,7 +301,7 @@ final class AtomicWrite implements Draft {
         return new Outcome.Applied(result, keyspace.revision());
     }
 
-    // A program.
+    // A script.
 
     private Outcome run(ProgramRunner runner, Bytes code) {
         var revision = keyspace.revision();
@@ -319,7 +320,7 @@ final class AtomicWrite implements Draft {
                 isDiscarded ? revision : keyspace.revision());
     }
 
-    /// Runs a method of the draft, and notes an exception that ends the program.
+    /// Runs a method of the draft, and notes an exception that ends the script.
     private <T extends @Nullable Object> T guarded(Supplier<T> task) {
         if (interruption != null) throw interruption;
         try {
@@ -374,7 +375,7 @@ final class AtomicWrite implements Draft {
 
     @Override
     public void holdMemory(long bytes, long moreBytes) {
-        entry.setProgramBytes(bytes);
+        entry.setScriptBytes(bytes);
         guarded(() -> {
             host.budget().requireMemory(moreBytes);
             return null;

@@ -508,7 +508,7 @@ public final class CommandCodec {
         throw new IllegalArgumentException("no expire condition has code " + code);
     }
 
-    public static boolean isProgram(byte[] encoded) {
+    public static boolean isScript(byte[] encoded) {
         return encoded[0] == PROGRAM;
     }
 }

@@ -18,7 +18,7 @@ import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/// Runs read-only programs and tries out commands on the event loop, without changing the tables.
+/// Runs read-only scripts and tries out commands on the event loop, without changing the tables.
 public final class DryRun {
     /// Steps for finding a key and for the objects of a command.
     private static final int KEY_STEPS = 100;
@@ -29,29 +29,29 @@ public final class DryRun {
     private final CommandExecutor execution;
     private final CallTable calls;
     private final Limits limits;
-    /// For the reads of programs. They allow the empty key if the rules do.
+    /// For the reads of scripts. They allow the empty key if the rules do.
     private final Limits readLimits;
     private final long heldBytesMax;
     private final UsedKeys usedKeys;
     private final TurnBudget budget = TurnBudget.unlimited();
 
-    /// The result of a program.
+    /// The result of a script.
     ///
     /// @param steps         see [Draft#steps]
     /// @param isInterrupted whether a command was stopped halfway; the dry run is useless then
     public record Run(Outcome outcome, long steps, boolean isInterrupted) {}
 
-    /// Admits and observes the writes of a program.
+    /// Admits and observes the writes of a script.
     @FunctionalInterface
     public interface WriteObserver {
-        /// Returns why the program may not perform this command, or null.
+        /// Returns why the script may not perform this command, or null.
         @Nullable
         Refusal refusal(Command.Plain command);
 
         /// A step has changed rows.
         default void changed(Step step, Outcome outcome) {}
 
-        /// The program has failed, or has discarded its changes.
+        /// The script has failed, or has discarded its changes.
         default void discarded() {}
     }
 
@@ -107,14 +107,14 @@ public final class DryRun {
         return budget.steps();
     }
 
-    /// Runs a program that may only read.
+    /// Runs a script that may only read.
     ///
     /// @throws StorageException if the tables cannot be read
     public Run run(ProgramRunner runner, Bytes code) {
         return run(runner, code, _ -> new Refusal.Malformed("this program may only read"));
     }
 
-    /// Like [#run(ProgramRunner, Bytes)], for a program whose writes stay in this dry run.
+    /// Like [#run(ProgramRunner, Bytes)], for a script whose writes stay in this dry run.
     public Run run(ProgramRunner runner, Bytes code, WriteObserver writes) {
         var draft = new DryDraft(writes);
         execution.setHeldBytesMax(heldBytesMax);
@@ -143,7 +143,7 @@ public final class DryRun {
         private long steps;
         private boolean isDiscarded;
         /// Whether a command was stopped halfway, because it exceeded the steps of the whole
-        /// program.
+        /// script.
         private boolean isInterrupted;
         private @Nullable StorageException broken;
 
@@ -188,7 +188,7 @@ public final class DryRun {
             return new Refusal.OverLimit("program", steps, Limits.PROGRAM_STEPS_MAX, "steps");
         }
 
-        /// Returns why a program that has ended with this output must be refused, or null.
+        /// Returns why a script that has ended with this output must be refused, or null.
         @Nullable
         Refusal refusalOf(Bytes output) {
             if (isInterrupted && !isDiscarded) return tooManySteps();

@@ -100,7 +100,7 @@ public final class Machine implements ChangeFeed {
 
     /// @param versionMax   newest supported version of the rules; differs from [RulesVersion#NEWEST] only in tests
     /// @param limits       the longest value must be the same on every node
-    /// @param heldBytesMax the memory of one slow read, and of one command of a program; may differ
+    /// @param heldBytesMax the memory of one slow read, and of one command of a script; may differ
     ///                     between nodes
     public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy, int versionMax,
             Limits limits,
@@ -306,7 +306,7 @@ public final class Machine implements ChangeFeed {
         return dryRunAt(EntryClocks.after(storage, stamp, version()));
     }
 
-    /// Begins to run programs that read the current state.
+    /// Begins to run scripts that read the current state.
     public DryRun dryRun() {
         return dryRunAt(storage.metadata().stamp());
     }

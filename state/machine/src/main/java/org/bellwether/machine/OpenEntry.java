@@ -57,7 +57,7 @@ public final class OpenEntry {
     private long lastStart;
     private long rowWritesBefore;
     private long replyBytes;
-    private long programBytes;
+    private long scriptBytes;
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
     private boolean hasLeftJobs;
@@ -91,7 +91,7 @@ public final class OpenEntry {
                 host.budget());
         calls.setHeldBytesMax(Math.max(commandBytesMax, limits.rowBytesMax()));
         journal.drawOn(host.budget());
-        host.budget().countMemory(() -> heldBytes() + bytes() + programBytes);
+        host.budget().countMemory(() -> heldBytes() + bytes() + scriptBytes);
         this.execution = new CommandExecutor(keyspace, calls, journal, limits.bytesMax());
         execution.keys().countWorkIn(work);
     }
@@ -241,13 +241,13 @@ public final class OpenEntry {
         hasOnlyRemoved = true;
         takes = List.of();
         host.budget().renew();
-        programBytes = 0;
+        scriptBytes = 0;
         pollFinder.clear();
     }
 
     /// Sets the memory of the running script or transaction, beside its changes.
-    void setProgramBytes(long bytes) {
-        programBytes = bytes;
+    void setScriptBytes(long bytes) {
+        scriptBytes = bytes;
     }
 
     private long writes() {

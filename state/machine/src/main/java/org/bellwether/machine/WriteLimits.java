@@ -5,7 +5,7 @@ import org.bellwether.api.Limits;
 /// The limits of one write that the leader executes. They are no rules: a write that exceeds one is
 /// dropped before anything is appended.
 ///
-/// @param requests   for each command of a program; see [Limits#forWritesOf]
+/// @param requests   for each command of a script; see [Limits#forWritesOf]
 /// @param pieceBytes the size of the pieces of a large write
 public record WriteLimits(Limits requests, int pieceBytes) {
     /// A write may change one row for so many bytes of its limit. A row takes about twice as many of

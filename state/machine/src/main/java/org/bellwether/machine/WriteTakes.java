@@ -95,7 +95,7 @@ final class WriteTakes implements TakeListener {
         if (role == QueueRole.READ) queue(firstKey()).isRead = true;
     }
 
-    /// @param isWholeWrite false for a step of a transaction or a program
+    /// @param isWholeWrite false for a step of a transaction or a script
     Outcome perform(Command.Plain command, boolean isWholeWrite) {
         var part = RequestPart.of(command);
         begin(part);

@@ -57,7 +57,7 @@ final class QueueMachine {
         return outcome[0];
     }
 
-    /// Runs commands that commas separate. The program replies with those that begin with `>`.
+    /// Runs commands that commas separate. The script replies with those that begin with `>`.
     private Bytes run(Bytes code, Draft draft) {
         var replies = new ArrayList<Bytes>();
         for (var line : code.toUtf8().split(", ", -1)) {
@@ -97,7 +97,7 @@ final class QueueMachine {
         };
     }
 
-    /// Semicolons separate the writes. One that begins with `EVAL` is [a program][#run].
+    /// Semicolons separate the writes. One that begins with `EVAL` is [a script][#run].
     void play(String lines) {
         for (var line : lines.split("; ", -1)) {
             switch (line) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests which elements of sorted-set pops and of programs are kept, and how they return.
+/// Tests which elements of sorted-set pops and of scripts are kept, and how they return.
 class WriteTakesTest {
     private static final String MEMBERS = "ZRANGE q 0 -1 WITHSCORES";
 

@@ -29,7 +29,7 @@ class SimulatedScriptsTest {
     @Test
     @Tag("integration")
     void historiesWithScriptsAreLinearizable() {
-        var lua = new LuaPrograms(UnaryOperator.identity());
+        var lua = new LuaScriptLanguage(UnaryOperator.identity());
         firstRun(Wiring.REAL.withLanguage(lua), "answers the last of the scripts", report -> {
             assertTrue(report.isClean(), report::describe);
             return lua.answeredScripts().size() == SCRIPTS;
@@ -42,7 +42,7 @@ class SimulatedScriptsTest {
     void historiesWithScriptsAreLinearizableForManySeeds() {
         var summary = Simulations.run(Long.getLong("scripts.seed", 100),
                 Long.getLong("scripts.seeds", 300),
-                Wiring.REAL.withLanguage(new LuaPrograms(UnaryOperator.identity())));
+                Wiring.REAL.withLanguage(new LuaScriptLanguage(UnaryOperator.identity())));
         System.out.print(summary.describe());
         assertTrue(summary.isClean(), summary::describe);
         assertTrue(summary.counts().get(FaultCounts.Kind.PROGRAMS) > 0, "no script has run");
@@ -51,7 +51,7 @@ class SimulatedScriptsTest {
     @Test
     @Tag("integration")
     void seedReplaysTheSameRun() {
-        var wiring = Wiring.REAL.withLanguage(new LuaPrograms(UnaryOperator.identity()));
+        var wiring = Wiring.REAL.withLanguage(new LuaScriptLanguage(UnaryOperator.identity()));
         var once = firstRun(wiring, "has a script",
                 report -> report.counts().get(FaultCounts.Kind.PROGRAMS) > 0);
         assertEquals(once.digest(), Simulation.run(once.seed(), wiring, false).digest());
@@ -60,7 +60,7 @@ class SimulatedScriptsTest {
     @Test
     @Tag("integration")
     void checkerFindsTheWriteOfAStoppedScript() {
-        var wiring = Wiring.REAL.withLanguage(new LuaPrograms(NeverDiscardingDraft::new));
+        var wiring = Wiring.REAL.withLanguage(new LuaScriptLanguage(NeverDiscardingDraft::new));
         firstRun(wiring, "finds the bug",
                 report -> String.valueOf(report.violation()).contains("no order explains"));
     }

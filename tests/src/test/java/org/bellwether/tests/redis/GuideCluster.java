@@ -151,14 +151,14 @@ final class GuideCluster implements AutoCloseable {
         type(node, "ip link set eth0 up");
     }
 
-    void stopPrograms() {
+    void stopScripts() {
         programs.forEach(BellProcess::close);
         programs.clear();
     }
 
     @Override
     public void close() {
-        stopPrograms();
+        stopScripts();
         machines.close();
     }
 }

@@ -46,8 +46,8 @@ class JobQueuesGuideTest {
     }
 
     @AfterEach
-    void stopPrograms() {
-        cluster.stopPrograms();
+    void stopScripts() {
+        cluster.stopScripts();
     }
 
     @AfterAll

@@ -152,7 +152,7 @@ public final class Access {
         return first[0];
     }
 
-    /// A program uses no key by itself; its runner checks each step. As in Redis, scripts are
+    /// A script uses no key by itself; its runner checks each step. As in Redis, scripts are
     /// no secret, and a user that may run them may stop them.
     private Refusal.@Nullable Forbidden check(RequestPart part) {
         var request = part.request();

@@ -28,7 +28,7 @@ import org.bellwether.resp.connection.QueuedTransaction;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.connection.WatchedKey;
-import org.bellwether.resp.scripts.ClientProgram;
+import org.bellwether.resp.scripts.ClientScript;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptCommands;
 import org.jspecify.annotations.Nullable;
@@ -37,16 +37,16 @@ import org.jspecify.annotations.Nullable;
 /// for each of them. Commands that do not need the store, such as `PING`, run when the reply is
 /// written, in their order.
 ///
-/// If a command [needs that][#needsProgram], all commands that need the store become one program
-/// instead.
+/// If a command [needs that][#needsScript], all commands that need the store run as one
+/// script instead.
 final class Transaction implements ReplyFormat {
     /// One queued command, before the store has replied.
     private sealed interface Part {
         /// A step of the store's transaction.
         record InStore(ReplyFormat format) implements Part {}
 
-        /// A command of the program.
-        record InProgram() implements Part {}
+        /// A command of the script.
+        record InScript() implements Part {}
 
         record Immediate(Action.Answer answer, Arguments arguments) implements Part {}
 
@@ -64,7 +64,7 @@ final class Transaction implements ReplyFormat {
     private final List<Part> parts = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     /// Null unless a command needs it.
-    private final @Nullable ClientProgram program;
+    private final @Nullable ClientScript script;
     /// Whether this node publishes messages when it writes the reply.
     private boolean publishes;
     private long loadedScriptBytes;
@@ -75,8 +75,8 @@ final class Transaction implements ReplyFormat {
             NodeScripts scripts) {
         this.session = session;
         this.watches = watches;
-        this.program = needsProgram(queued, session.server().store()) || mayPop(queued, session)
-                ? new ClientProgram(session, scripts, watches)
+        this.script = needsScript(queued, session.server().store()) || mayPop(queued, session)
+                ? new ClientScript(session, scripts, watches)
                 : null;
         this.database = session.database();
     }
@@ -95,7 +95,7 @@ final class Transaction implements ReplyFormat {
                 node.statistics().commands().onAnswered(next.name(), 1, false);
                 parts.add(part(next));
                 publishes |= parts.getLast() instanceof Part.Immediate
-                        && ClientProgram.publishes(next.arguments());
+                        && ClientScript.publishes(next.arguments());
             }
         } finally {
             database = session.database();
@@ -116,7 +116,7 @@ final class Transaction implements ReplyFormat {
         }, 0, TimeUnit.NANOSECONDS);
     }
 
-    private static boolean needsProgram(List<RespRequest> all, KeyValueStore store) {
+    private static boolean needsScript(List<RespRequest> all, KeyValueStore store) {
         var queued = all.stream().filter(each -> !(each.action() instanceof Action.Writes))
                 .toList();
         if (queued.stream()
@@ -127,10 +127,10 @@ final class Transaction implements ReplyFormat {
     }
 
     /// Whether the commands only remove elements, and their replies can have some of a queue with
-    /// redelivery. Only a program can keep those.
+    /// redelivery. Only a script can keep those.
     private static boolean mayPop(List<RespRequest> queued, Session session) {
         var redelivery = session.server().node().redelivery();
-        if (redelivery == null || !redelivery.coversPrograms()) return false;
+        if (redelivery == null || !redelivery.coversScripts()) return false;
         boolean showsQueue = false;
         boolean mayPop = false;
         for (var each : queued) {
@@ -144,15 +144,15 @@ final class Transaction implements ReplyFormat {
         return mayPop;
     }
 
-    /// The log carries the messages of a program, so they arrive in the same order as the writes. A
+    /// The log carries the messages of a script, so they arrive in the same order as the writes. A
     /// subscription begins only with the reply, and must get the messages after it.
     private static boolean publishesInLog(List<RespRequest> queued) {
-        return queued.stream().anyMatch(each -> ClientProgram.publishes(each.arguments()))
+        return queued.stream().anyMatch(each -> ClientScript.publishes(each.arguments()))
                 && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
     }
 
-    /// The log gets only the writes of a program. So a read works there even if some nodes do not know
-    /// its options.
+    /// The log gets only the writes of a script. So a read works there even if some nodes do not
+    /// know its options.
     private static boolean isNewerRead(RespRequest queued, KeyValueStore store) {
         return queued.action() instanceof Action.Reads(HandledCommand read)
                 && !Capability.hasCommand(store, read, queued.arguments().allBytes());
@@ -177,7 +177,7 @@ final class Transaction implements ReplyFormat {
                         + LOADED_SCRIPT_BYTES_MAX + " bytes of scripts");
             }
         }
-        if (program != null && program.add(queued)) return new Part.InProgram();
+        if (script != null && script.add(queued)) return new Part.InScript();
         try {
             if (queued.name().equals("select"))
                 session.select(DatabaseNumbers.selected(session, queued.arguments()));
@@ -207,8 +207,8 @@ final class Transaction implements ReplyFormat {
     }
 
     private void start(RespRequest request) {
-        if (program != null) {
-            request.writeProgram(program, this);
+        if (script != null) {
+            request.writeScript(script, this);
             return;
         }
         if (steps.isEmpty() && watches.isEmpty()) {
@@ -229,9 +229,9 @@ final class Transaction implements ReplyFormat {
 
     @Override
     public void applied(Result result, ReplyWriter out) {
-        if (program == null) {
+        if (script == null) {
             write(((Result.Steps) result).outcomes(), out);
-        } else if (program.accept(result, out)) {
+        } else if (script.accept(result, out)) {
             write(List.of(), out);
         }
     }
@@ -257,7 +257,7 @@ final class Transaction implements ReplyFormat {
         for (var part : parts) {
             switch (part) {
                 case Part.InStore(var format) -> format.writeStep(next.next(), out);
-                case Part.InProgram _ -> Objects.requireNonNull(program).writeNextReply(out);
+                case Part.InScript _ -> Objects.requireNonNull(script).writeNextReply(out);
                 case Part.Immediate immediate -> {
                     // A short command can have a reply of 100 kB, and all replies are written in one turn.
                     int start = out.pendingBytes();

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Tells [PopTracker] what becomes of the replies to one connection's pops.
 ///
-/// Any program may turn out to be a pop. A scheduler moves its jobs with further commands, and a pool
-/// lends its connection to workers in between. So only the same program confirms such a pop.
+/// Any script may turn out to be a pop. A scheduler moves its jobs with further commands, and a
+/// pool lends its connection to workers in between. So only the same script confirms such a pop.
 final class ConnectionPops {
     private static final Outcome STOPPING = new Outcome.Overloaded(Outcome.Busy.NOT_READY,
             "the node is stopping");
@@ -40,10 +40,10 @@ final class ConnectionPops {
     private final List<TrackedPop> written = new ArrayList<>(0);
     /// Null until the first pop with redelivery.
     private @Nullable PoppingClient recipient;
-    /// Null until the first program with redelivery.
-    private @Nullable PoppingClient programRecipient;
-    /// The [#identityOf] the last program that has popped; 0 before.
-    private int poppingProgram;
+    /// Null until the first script with redelivery.
+    private @Nullable PoppingClient scriptRecipient;
+    /// The [#identityOf] the last script that has popped; 0 before.
+    private int poppingScript;
     private boolean isClientGone;
     private boolean hasDroppedRequest;
     private boolean checksLimit;
@@ -63,21 +63,21 @@ final class ConnectionPops {
     void onRequest(RespRequest request) {
         boolean overlaps = !running.isEmpty() || hasWritten();
         if (recipient != null && isPop(request)) recipient.onNextPop(overlaps);
-        if (programRecipient != null && request.hasEffectsInReply()
-                && (overlaps || isPoppingProgram(request)))
-            programRecipient.onNextPop(overlaps);
+        if (scriptRecipient != null && request.hasEffectsInReply()
+                && (overlaps || isPoppingScript(request)))
+            scriptRecipient.onNextPop(overlaps);
     }
 
     private static boolean isPop(RespRequest request) {
         return QueueRole.of(request.name()).isPop();
     }
 
-    private boolean isPoppingProgram(RespRequest request) {
-        return poppingProgram != 0 && request.hasEffectsInReply()
-                && identityOf(request) == poppingProgram;
+    private boolean isPoppingScript(RespRequest request) {
+        return poppingScript != 0 && request.hasEffectsInReply()
+                && identityOf(request) == poppingScript;
     }
 
-    /// Returns an odd hash of a script's text or name. All transactions count as one program.
+    /// Returns an odd hash of a script's text or name. All transactions count as one script.
     private static int identityOf(RespRequest request) {
         return request.isExec() ? 1 : Arrays.hashCode(request.arguments().raw(1)) << 1 | 1;
     }
@@ -89,7 +89,7 @@ final class ConnectionPops {
                 || System.nanoTime() - request.arrivedNanos() >= LIMIT_WAIT_NANOS)
             return false;
         boolean isCovered = isPop(request) && request.keys().stream().anyMatch(redelivery::covers);
-        if (!isCovered && !isPoppingProgram(request)) return false;
+        if (!isCovered && !isPoppingScript(request)) return false;
         if (!checksLimit) {
             checksLimit = true;
             var _ = server.node().loop().schedule(() -> {
@@ -116,26 +116,26 @@ final class ConnectionPops {
         return delivery.keeping(call);
     }
 
-    /// Returns the write for a program; null if this has answered the request.
+    /// Returns the write for a script; null if this has answered the request.
     @Nullable
-    Command begin(RespRequest request, PoppingProgram program) {
+    Command begin(RespRequest request, PoppingScript script) {
         var redelivery = server.node().redelivery();
-        if (redelivery == null || request.isMute() || !redelivery.coversPrograms())
-            return program.asWrite(null);
-        boolean isPop = isPoppingProgram(request);
+        if (redelivery == null || request.isMute() || !redelivery.coversScripts())
+            return script.asWrite(null);
+        boolean isPop = isPoppingScript(request);
         if (isPop && dismisses(request)) return null;
-        if (programRecipient == null) programRecipient = redelivery.newRecipient();
-        var delivery = programRecipient.begin();
+        if (scriptRecipient == null) scriptRecipient = redelivery.newRecipient();
+        var delivery = scriptRecipient.begin();
         if (delivery == null) {
             if (isPop) redelivery.onOverLimit();
-            return program.asWrite(null);
+            return script.asWrite(null);
         }
         // A large transaction is planned in several turns, and can outlast its connection.
         if (connection.isOpen())
-            running.put(request, new RunningPop(delivery, program::keptBytesIn));
+            running.put(request, new RunningPop(delivery, script::keptBytesIn));
         else
             delivery.abandon();
-        return program.asWrite(delivery.id());
+        return script.asWrite(delivery.id());
     }
 
     /// Closes the connection in place of a pop while the node stops.
@@ -166,8 +166,8 @@ final class ConnectionPops {
                 || !(running.remove(request) instanceof RunningPop(var delivery, var bytes))
                 || !delivery.answered(request.outcome(), bytes))
             return false;
-        if (request.hasEffectsInReply()) poppingProgram = identityOf(request);
-        // Only its reply shows that a new connection's program is a pop.
+        if (request.hasEffectsInReply()) poppingScript = identityOf(request);
+        // Only its reply shows that a new connection's script is a pop.
         boolean isTooLate = request.hasEffectsInReply() && server.dismissal().isQuorumEnding();
         if (isTooLate) connection.endSilently();
         if (isSilent || isClientGone || isTooLate) {
@@ -202,7 +202,7 @@ final class ConnectionPops {
     void onClientGone() {
         isClientGone = true;
         if (recipient != null) recipient.close();
-        if (programRecipient != null) programRecipient.close();
+        if (scriptRecipient != null) scriptRecipient.close();
     }
 
     void onClosed() {

@@ -205,7 +205,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         write(command, isLarge ? LARGE_TIMEOUT : timeout(), format);
     }
 
-    public void writeProgram(PoppingProgram script, ReplyFormat format) {
+    public void writeScript(PoppingScript script, ReplyFormat format) {
         this.format = format;
         var command = connection.pops().begin(this, script);
         if (command != null) write(command, format);

@@ -34,7 +34,7 @@ public record ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcom
         NEVER_QUEUED,
         /// A transaction cannot contain it.
         NOT_IN_TRANSACTION,
-        /// It lists keys. A transaction with it runs as a program, which answers it as in a script.
+        /// It lists keys. A transaction with it runs as a script.
         SCANS,
         /// Its [Action.Exclusive] task passes one write to the store at once, so it can run beside other writes.
         RUNS_AS_WRITE

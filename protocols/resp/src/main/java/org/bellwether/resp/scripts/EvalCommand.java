@@ -74,15 +74,15 @@ record EvalCommand(NodeScripts scripts, Source source,
     public void start(RespRequest request) {
         // An unknown function is reported first, and only the runner knows all functions.
         if (source != Source.FUNCTION) keyCount(request.arguments());
-        var program = new ClientProgram(request.session(), scripts, List.of());
-        program.add(request);
-        var format = new ScriptReply(request, program);
+        var script = new ClientScript(request.session(), scripts, List.of());
+        script.add(request);
+        var format = new ScriptReply(request, script);
         if (!request.onlyReads()) {
             request.keepArguments(FIRST_KEY);
-            request.writeProgram(program, format);
+            request.writeScript(script, format);
             return;
         }
-        var code = program.encode(null);
+        var code = script.encode(null);
         if (mayBecomeWrite(request.session())) {
             request.setFormat(format);
             request.read(new Read.Program(code), (Outcome read) -> {
@@ -96,10 +96,10 @@ record EvalCommand(NodeScripts scripts, Source source,
         }
     }
 
-    private record ScriptReply(RespRequest request, ClientProgram program) implements ReplyFormat {
+    private record ScriptReply(RespRequest request, ClientScript script) implements ReplyFormat {
         @Override
         public void applied(Result result, ReplyWriter out) {
-            if (program.accept(result, out)) program.writeNextReply(out);
+            if (script.accept(result, out)) script.writeNextReply(out);
         }
 
         /// A script that the store has stopped reports no time.
@@ -120,7 +120,7 @@ record EvalCommand(NodeScripts scripts, Source source,
     /// A read has the small limits of the event loop, and cannot list keys. The leader runs it
     /// again with the limits of a write, and it stays unable to write there.
     private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
-        if (ClientProgram.wasStopped(read)
+        if (ClientScript.wasStopped(read)
                 && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
             return true;
         return read instanceof Outcome.Applied && (request.followsRepeatedRead()

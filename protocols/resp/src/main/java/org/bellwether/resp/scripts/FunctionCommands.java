@@ -103,7 +103,8 @@ public final class FunctionCommands {
             var old = libraries.named(name);
             if (old == null) return;
             if (!replaces) throw new CommandError("ERR Library '" + name + "' already exists");
-            // Other users run this code with their rights. Programs often load the same code at each start.
+            // Other users run this code with their rights. Applications often load the same code at
+            // each start.
             if (!isAdmin && !old.code().equals(arguments.bytes(last)))
                 throw new CommandError("NOPERM only an administrator may replace a library");
         };

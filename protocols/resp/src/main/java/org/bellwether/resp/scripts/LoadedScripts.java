@@ -77,7 +77,7 @@ final class LoadedScripts {
         return origin;
     }
 
-    /// Whether these are the stored scripts. Otherwise a change would overwrite what this program
+    /// Whether these are the stored scripts. Otherwise a change would overwrite what this binary
     /// cannot read.
     boolean isReadable() {
         return isReadable;

@@ -18,11 +18,11 @@ final class LuaToResp {
     private final LuaState state;
     private final boolean isScriptResp3;
     private final ReplyWriter out;
-    private final ProgramRun run;
+    private final ScriptRun run;
     private int depth;
 
     /// @param isScriptResp3 whether the script has called `redis.setresp(3)`; the client's protocol is that of `out`
-    LuaToResp(LuaState state, boolean isScriptResp3, ReplyWriter out, ProgramRun run) {
+    LuaToResp(LuaState state, boolean isScriptResp3, ReplyWriter out, ScriptRun run) {
         this.state = state;
         this.isScriptResp3 = isScriptResp3;
         this.out = out;

@@ -82,9 +82,10 @@ public final class NodeScripts {
         return isNew;
     }
 
-    /// Called when a program carries the text of a script that only this node has. Many clients send a
-    /// script once with `EVAL`, and then call it by its SHA-1 for ever. Its text can be far longer than
-    /// its arguments, so a script that is carried often is replicated, as by `SCRIPT LOAD`.
+    /// Called when a request carries the text of a script that only this node has. Many clients
+    /// send a script once with `EVAL`, and then call it by its SHA-1 for ever. Its text can be far
+    /// longer than its arguments, so a script that is carried often is replicated, as by
+    /// `SCRIPT LOAD`.
     void onCarried(KeyValueStore store, Script script) {
         carriedBytes += script.text().length();
         if (carriedBytes < CARRIED_BYTES_MAX || isReplicating

@@ -36,7 +36,7 @@ final class RedisApi {
     private final RateLimitedLogger log = new RateLimitedLogger(
             LoggerFactory.getLogger(RedisApi.class));
     /// Null between scripts.
-    private @Nullable ProgramRun run;
+    private @Nullable ScriptRun run;
     /// The steps of the Lua state that `run` has counted.
     private long countedSteps;
     /// What the script held when [#reportMemory] last counted it.
@@ -48,14 +48,14 @@ final class RedisApi {
     }
 
     /// Called after the state has begun a run.
-    void begin(ProgramRun program) {
-        run = program;
+    void begin(ScriptRun current) {
+        run = current;
         countedSteps = 0;
         countedBytes = 0;
         replies.setResp3(false);
     }
 
-    /// Passes the script's steps since the last call to its program.
+    /// Passes the script's steps since the last call to its [ScriptRun].
     void countSteps() {
         long more = state.stepsUsed() - countedSteps;
         if (run == null || more <= 0) return;
@@ -64,7 +64,8 @@ final class RedisApi {
         run.addSteps(more);
     }
 
-    /// Tells the program what the script holds. Dropped values are taken out once they may be many.
+    /// Tells the [ScriptRun] what the script holds. Dropped values are taken out once they may be
+    /// many.
     void reportMemory() {
         if (state.memoryBytesUsed() > 2 * countedBytes + UNCOUNTED_BYTES_MAX) {
             state.countMemory();
@@ -73,7 +74,7 @@ final class RedisApi {
         Objects.requireNonNull(run).memory().setScriptBytes(state.memoryBytesUsed());
     }
 
-    /// Does not use the program's draft, which may have ended the run.
+    /// Does not use the draft, which may have ended the run.
     void end() {
         if (run != null) run.memory().onScriptEnded();
         run = null;
@@ -149,12 +150,12 @@ final class RedisApi {
             if (raises) throw state.raise(error);
             return error;
         }
-        var program = Objects.requireNonNull(run);
+        var current = Objects.requireNonNull(run);
         reportMemory();
         countSteps();
-        long before = program.stepsLeft();
-        boolean isSupported = program.call(command, replies);
-        chargeState(before - program.stepsLeft());
+        long before = current.stepsLeft();
+        boolean isSupported = current.call(command, replies);
+        chargeState(before - current.stepsLeft());
         var reply = replies.take();
         var value = new RespToLua(state, reply).read();
         var error = isSupported ? null : RespToLua.errorIn(value);
@@ -163,7 +164,7 @@ final class RedisApi {
         return value;
     }
 
-    /// Takes steps that the program has counted from the script's budget too.
+    /// Takes steps that the [ScriptRun] has counted from the script's budget too.
     private void chargeState(long steps) {
         countedSteps += steps;
         state.chargeSteps(steps);
@@ -194,11 +195,11 @@ final class RedisApi {
     }
 
     private Object aclCheck(LuaArguments arguments) {
-        var program = Objects.requireNonNull(run);
+        var current = Objects.requireNonNull(run);
         try {
-            long before = program.stepsLeft();
-            var isAllowed = program.isAllowed(commandOf(arguments));
-            chargeState(before - program.stepsLeft());
+            long before = current.stepsLeft();
+            var isAllowed = current.isAllowed(commandOf(arguments));
+            chargeState(before - current.stepsLeft());
             if (isAllowed != null) return isAllowed;
         } catch (CommandError invalid) {
             throw state.raise(RespToLua.errorTable(state, invalid.reply()));

@@ -7,4 +7,4 @@ import org.bellwether.redis.toolkit.Arguments;
 ///
 /// @param name      for error messages: the SHA-1 of the script, or the name of the function
 /// @param arguments of the whole command
-record ScriptCall(Bytes name, Arguments arguments, int keyCount, ProgramRun run) {}
+record ScriptCall(Bytes name, Arguments arguments, int keyCount, ScriptRun run) {}

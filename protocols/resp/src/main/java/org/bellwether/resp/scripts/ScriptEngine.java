@@ -83,10 +83,10 @@ final class ScriptEngine {
 
     // Compiling.
 
-    /// @param run pays for the work; null outside of a program
+    /// @param run pays for the work; null outside of a script
     /// @throws CommandError         for a syntax error
     /// @throws ScriptStoppedException if the script is too long
-    Compiled compile(Script script, @Nullable ProgramRun run) {
+    Compiled compile(Script script, @Nullable ScriptRun run) {
         try {
             return compile(script.sha(), script.text(), "@user_script", run);
         } catch (LuaError invalid) {
@@ -95,7 +95,7 @@ final class ScriptEngine {
         }
     }
 
-    private Compiled compileLibrary(Bytes sha, Bytes code, @Nullable ProgramRun run) {
+    private Compiled compileLibrary(Bytes sha, Bytes code, @Nullable ScriptRun run) {
         try {
             return compile(sha, code, "@user_function", run);
         } catch (LuaError invalid) {
@@ -103,7 +103,7 @@ final class ScriptEngine {
         }
     }
 
-    private Compiled compile(Bytes sha, Bytes text, String name, @Nullable ProgramRun run) {
+    private Compiled compile(Bytes sha, Bytes text, String name, @Nullable ScriptRun run) {
         var known = withLoop(run, () -> compiled.get(sha));
         if (known != null) return known;
         var limits = limits(run);
@@ -124,7 +124,7 @@ final class ScriptEngine {
         }
     }
 
-    private static <T extends @Nullable Object> T withLoop(@Nullable ProgramRun run,
+    private static <T extends @Nullable Object> T withLoop(@Nullable ScriptRun run,
             Supplier<T> task) {
         return run == null ? task.get() : run.withLoop(task);
     }
@@ -145,14 +145,14 @@ final class ScriptEngine {
         return tokens;
     }
 
-    private static LuaLimits limits(@Nullable ProgramRun run) {
+    private static LuaLimits limits(@Nullable ScriptRun run) {
         return run == null
                 ? new LuaLimits(Limits.PROGRAM_STEPS_MAX, Limits.SCRIPT_MEMORY_BYTES_MAX)
                 : new LuaLimits(run.stepsLeft(), run.memory().scriptBytesMax());
     }
 
     private static ScriptStoppedException limitOf(LuaLimitException exceeded,
-            @Nullable ProgramRun run) {
+            @Nullable ScriptRun run) {
         return switch (exceeded.resource()) {
             case STEPS ->
                 ScriptStoppedException

@@ -14,7 +14,7 @@ import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the programs that [ClientProgram] makes. Several runs may overlap on different threads.
+/// Runs the scripts that [ClientScript] encodes. Several runs may overlap on different threads.
 public final class ScriptRunner implements ProgramRunner {
     /// Decoding an argument, and making a Lua string of it.
     private static final int ARGUMENT_STEPS = 4;
@@ -31,45 +31,45 @@ public final class ScriptRunner implements ProgramRunner {
 
     @Override
     public Bytes run(Bytes code, Draft draft) {
-        var program = ProgramCode.decode(code);
-        long startNanos = program.options().isTimed() ? System.nanoTime() : 0;
+        var input = ScriptInput.decode(code);
+        long startNanos = input.options().isTimed() ? System.nanoTime() : 0;
         var before = draft.revision();
-        UnaryOperator<ProgramOutput> withTime = output -> program.options().isTimed()
-                ? new ProgramOutput.Timed(Duration.ofNanos(System.nanoTime() - startNanos), before,
+        UnaryOperator<ScriptOutput> withTime = output -> input.options().isTimed()
+                ? new ScriptOutput.Timed(Duration.ofNanos(System.nanoTime() - startNanos), before,
                         draft.revision(), output)
                 : output;
-        var run = new ProgramRun(host, program, code.length(), draft);
+        var run = new ScriptRun(host, input, code.length(), draft);
         try {
-            var result = runAll(program, run);
-            int keptBytes = keepRemoved(program, result, draft);
+            var result = runAll(input, run);
+            int keptBytes = keepRemoved(input, result, draft);
             var timed = withTime.apply(result);
-            var output = (keptBytes > 0 ? new ProgramOutput.Kept(keptBytes, timed) : timed)
+            var output = (keptBytes > 0 ? new ScriptOutput.Kept(keptBytes, timed) : timed)
                     .encode();
             if (output.length() > run.bytesMax())
                 throw ScriptStoppedException.output(run.bytesMax());
             return output;
         } catch (ScriptStoppedException stopped) {
             draft.discard();
-            return withTime.apply(new ProgramOutput.Stopped(stopped.reply())).encode();
+            return withTime.apply(new ScriptOutput.Stopped(stopped.reply())).encode();
         }
     }
 
-    private static int keepRemoved(ProgramCode program, ProgramOutput result, Draft draft) {
-        if (!(result instanceof ProgramOutput.Finished finished)) return 0;
+    private static int keepRemoved(ScriptInput input, ScriptOutput result, Draft draft) {
+        if (!(result instanceof ScriptOutput.Finished finished)) return 0;
         var replies = new ArrayList<Bytes>(finished.replies().size());
         for (var each : finished.replies())
             replies.add(each.reply());
-        return draft.keepRemoved(program.popId(), replies);
+        return draft.keepRemoved(input.popId(), replies);
     }
 
-    private ProgramOutput runAll(ProgramCode program, ProgramRun run) {
-        for (var watch : program.watches())
-            if (!run.isUnchanged(watch)) return new ProgramOutput.WatchFailed();
+    private ScriptOutput runAll(ScriptInput input, ScriptRun run) {
+        for (var watch : input.watches())
+            if (!run.isUnchanged(watch)) return new ScriptOutput.WatchFailed();
         var out = RespWriter.onHeap();
-        out.setResp3(program.options().isResp3());
-        var replies = new ArrayList<ProgramOutput.CallReply>(program.calls().size());
+        out.setResp3(input.options().isResp3());
+        var replies = new ArrayList<ScriptOutput.CallReply>(input.calls().size());
         var texts = new HashMap<Bytes, Bytes>();
-        for (var call : program.calls()) {
+        for (var call : input.calls()) {
             if (call.text() != null) texts.put(call.sha(), call.text());
             run.charge((long) ARGUMENT_STEPS * call.arguments().count());
             boolean hasCompiled = false;
@@ -79,7 +79,7 @@ public final class ScriptRunner implements ProgramRunner {
                 out.error(refused.reply());
             }
             run.addOutput(out.pendingBytes());
-            replies.add(new ProgramOutput.CallReply(Bytes.wrap(out.takeBytes()), hasCompiled,
+            replies.add(new ScriptOutput.CallReply(Bytes.wrap(out.takeBytes()), hasCompiled,
                     run.takeMessages()));
         }
         return run.finish(replies);
@@ -89,7 +89,7 @@ public final class ScriptRunner implements ProgramRunner {
     ///
     /// @param sentText of the call's script, from this call or an earlier one
     /// @return whether it has a script without syntax errors
-    private boolean runCall(ProgramCode.Call call, @Nullable Bytes sentText, ProgramRun run,
+    private boolean runCall(ScriptInput.Call call, @Nullable Bytes sentText, ScriptRun run,
             ReplyWriter out) {
         run.select(call.database());
         var arguments = call.arguments();
@@ -118,7 +118,7 @@ public final class ScriptRunner implements ProgramRunner {
         });
     }
 
-    private Script script(Bytes sha, @Nullable Bytes text, ProgramRun run) {
+    private Script script(Bytes sha, @Nullable Bytes text, ScriptRun run) {
         var known = run.withLoop(() -> scripts.find(host.store(), sha));
         if (known != null) return known;
         if (text == null) throw new CommandError(EvalCommand.NO_SCRIPT);
@@ -126,7 +126,7 @@ public final class ScriptRunner implements ProgramRunner {
         return Script.of(text);
     }
 
-    private void runFunction(EvalCommand eval, Arguments arguments, ProgramRun run,
+    private void runFunction(EvalCommand eval, Arguments arguments, ScriptRun run,
             ReplyWriter out) {
         var name = arguments.text(1);
         var callable = run.withLoop(() -> scripts.loaded(host.store()).libraries().function(name));

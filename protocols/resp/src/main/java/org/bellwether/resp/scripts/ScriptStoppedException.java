@@ -4,7 +4,7 @@ import java.io.Serial;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 
-/// Stops a program and drops its writes. A script cannot catch it.
+/// Stops a script and drops its writes. Lua code cannot catch it.
 ///
 /// A script for Redis expects only the errors that Redis has. If another one ended it halfway, the writes so far would be a
 /// state that its author has never planned for, such as a job that has left one list and reached no other.

@@ -17,14 +17,14 @@ import org.bellwether.api.Limits;
 ///                           were applied; zero for never
 /// @param sendBytesPerSecond limit for all snapshots together; 0 for none
 /// @param upgradeAfter       time after which the leader puts new rules into effect that all nodes know, if no operator does
-/// @param programTime        for how long this node, as leader, lets a script run
+/// @param scriptTime         for how long this node, as leader, lets a script run
 public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepBytes,
         Duration keepTime,
         long keepBytesMax, Duration markerEvery, int sliceBytes, long sendBytesPerSecond,
-        Duration upgradeAfter, Duration programTime) {
+        Duration upgradeAfter, Duration scriptTime) {
     private static final long MIB = 1 << 20;
     /// No caller waits longer.
-    private static final Duration PROGRAM_TIME_MAX = Duration
+    private static final Duration SCRIPT_TIME_MAX = Duration
             .ofMillis(Limits.DEFAULT.timeoutMillisMax());
 
     public static final MaintenanceConfig DEFAULT = new MaintenanceConfig(64 * MIB,
@@ -49,39 +49,39 @@ public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepB
         require(!markerEvery.isNegative(), "marker-every must not be negative");
         require(sliceBytes > 0, "slice-bytes must be positive");
         require(!upgradeAfter.isNegative(), "upgrade-after must not be negative");
-        require(programTime.isPositive() && programTime.compareTo(PROGRAM_TIME_MAX) <= 0,
+        require(scriptTime.isPositive() && scriptTime.compareTo(SCRIPT_TIME_MAX) <= 0,
                 "script-time must be positive, and at most 60s");
         require(sendBytesPerSecond >= 0, "snapshot-rate must not be negative");
     }
 
     public MaintenanceConfig withSendBytesPerSecond(long rate) {
         return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
-                markerEvery, sliceBytes, rate, upgradeAfter, programTime);
+                markerEvery, sliceBytes, rate, upgradeAfter, scriptTime);
     }
 
     public MaintenanceConfig withFlushBytes(long bytes) {
         return new MaintenanceConfig(bytes, flushAfter, keepBytes, keepTime, keepBytesMax,
                 markerEvery,
-                sliceBytes, sendBytesPerSecond, upgradeAfter, programTime);
+                sliceBytes, sendBytesPerSecond, upgradeAfter, scriptTime);
     }
 
     public MaintenanceConfig withKeep(long bytes, Duration time) {
         return new MaintenanceConfig(flushBytes, flushAfter, bytes, time,
                 Math.max(keepBytesMax, bytes), markerEvery, sliceBytes, sendBytesPerSecond,
-                upgradeAfter, programTime);
+                upgradeAfter, scriptTime);
     }
 
     public MaintenanceConfig withMarkerEvery(Duration interval) {
         return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
-                interval, sliceBytes, sendBytesPerSecond, upgradeAfter, programTime);
+                interval, sliceBytes, sendBytesPerSecond, upgradeAfter, scriptTime);
     }
 
     public MaintenanceConfig withUpgradeAfter(Duration delay) {
         return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
-                markerEvery, sliceBytes, sendBytesPerSecond, delay, programTime);
+                markerEvery, sliceBytes, sendBytesPerSecond, delay, scriptTime);
     }
 
-    public MaintenanceConfig withProgramTime(Duration time) {
+    public MaintenanceConfig withScriptTime(Duration time) {
         return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
                 markerEvery, sliceBytes, sendBytesPerSecond, upgradeAfter, time);
     }

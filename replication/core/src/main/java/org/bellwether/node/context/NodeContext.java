@@ -61,7 +61,7 @@ public interface NodeContext {
 
     MemoryAccount memory();
 
-    ProgramRunner programRunner();
+    ProgramRunner scriptRunner();
 
     /// Returns the outcome that tells a caller why the node cannot serve it at this moment.
     Outcome.Overloaded notReady();

@@ -275,7 +275,7 @@ final class ReadScheduler {
         machine.takeEarliestEnd();
         DryRun.Run run;
         try {
-            run = machine.dryRun().run(context.programRunner(), code);
+            run = machine.dryRun().run(context.scriptRunner(), code);
         } catch (StorageException broken) {
             read.answer(context.notReady());
             throw broken;

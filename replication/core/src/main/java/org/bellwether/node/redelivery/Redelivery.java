@@ -79,7 +79,7 @@ public final class Redelivery implements PopTracker {
     public boolean covers(StoreCall call) {
         if (queues.isOff()) return false;
         var role = QueueRole.of(call.signature().redisName());
-        if (role != QueueRole.LIST_POP && !(role == QueueRole.MEMBER_POP && coversPrograms()))
+        if (role != QueueRole.LIST_POP && !(role == QueueRole.MEMBER_POP && coversScripts()))
             return false;
         for (var key : call.keys())
             if (covers(key)) return true;
@@ -92,7 +92,7 @@ public final class Redelivery implements PopTracker {
     }
 
     @Override
-    public boolean coversPrograms() {
+    public boolean coversScripts() {
         return !queues.isOff() && parts.machine().version() >= RulesVersion.V7;
     }
 

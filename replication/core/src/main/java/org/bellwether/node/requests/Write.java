@@ -26,7 +26,7 @@ public final class Write {
     public final int bytes;
     /// The command if it changes the membership or the leader; null if it changes the tables.
     public final Command.@Nullable Change change;
-    public final boolean isProgram;
+    public final boolean isScript;
     public final boolean isPiece;
     /// The first version of the state machine that supports the command.
     public final int version;
@@ -48,7 +48,7 @@ public final class Write {
     public Write(Command command, byte @Nullable [] encoded, CallTable table) {
         this.bytes = encoded == null ? CommandCodec.bytesOf(command) : encoded.length;
         this.change = command instanceof Command.Change it ? it : null;
-        this.isProgram = command instanceof Command.Program;
+        this.isScript = command instanceof Command.Program;
         this.version = RulesVersion.neededBy(command);
         this.onlyRemoves = command.onlyRemoves();
         this.encoded = bytes <= ENCODED_BYTES_MAX ? encoded : null;
@@ -61,7 +61,7 @@ public final class Write {
     private Write(byte[] encoded) {
         this.bytes = encoded.length;
         this.change = null;
-        this.isProgram = false;
+        this.isScript = false;
         this.isPiece = false;
         this.version = RulesVersion.V5;
         // Its execution shows whether it needs space.
@@ -71,7 +71,7 @@ public final class Write {
         this.decoded = null;
     }
 
-    /// @param encoded a large command that is no program and no [Command.Change]
+    /// @param encoded a large command that is neither a script nor a [Command.Change]
     public static Write undecoded(byte[] encoded) {
         return new Write(encoded);
     }

@@ -129,7 +129,7 @@ public final class Inbox {
         return membershipChanges == 0 ? List.of() : take(write -> write.command.change != null);
     }
 
-    /// Takes each [Command.StopProgram], which must not wait behind the program.
+    /// Takes each [Command.StopProgram], which must not wait behind the script.
     List<PendingWrite> takeStops() {
         Predicate<PendingWrite> stops = write -> write.command.change instanceof Command.StopProgram;
         return membershipChanges > 0 && contains(stops) ? take(stops) : List.of();

@@ -28,7 +28,7 @@ public interface LegacyWrites {
     /// Whether the rules in effect can store a large value.
     boolean allowsUploads(Machine machine);
 
-    /// Returns the refusal of a write that the leader's program may be unable to read; otherwise
+    /// Returns the refusal of a write that the leader's binary may be unable to read; otherwise
     /// null.
     @Nullable
     Refusal refusalToForward(Write write, Machine machine);

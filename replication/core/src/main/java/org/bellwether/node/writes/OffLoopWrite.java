@@ -53,7 +53,7 @@ final class OffLoopWrite implements WriteHost {
 
     /// @param open makes the entry, with this object as its host
     void start(Supplier<OpenEntry> open, CallTable calls, NodeContext context, long nowNanos) {
-        var runner = context.programRunner();
+        var runner = context.scriptRunner();
         var limits = context.writeLimits();
         beganNanos = nowNanos;
         thread.start(() -> {

@@ -25,11 +25,12 @@ public final class ReservedSpace {
         this.context = context;
     }
 
-    /// Refuses the waiting writes that cannot be admitted. Programs stay, because only their effects tell what they do.
+    /// Refuses the waiting writes that cannot be admitted. Scripts stay, because only their effects
+    /// tell what they do.
     void filter(Inbox inbox) {
         var refusals = new ArrayDeque<Outcome>();
         var refused = inbox.take(write -> {
-            var refusal = write.command.isProgram ? null : admit(write);
+            var refusal = write.command.isScript ? null : admit(write);
             return refusal != null && refusals.add(refusal);
         });
         for (var write : refused)

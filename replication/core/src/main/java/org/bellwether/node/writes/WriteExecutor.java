@@ -190,7 +190,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     private boolean isSlow(PendingWrite write) {
         return write.isSlow || write.command.isUndecoded
                 || write.command.bytes > LOOP_COMMAND_BYTES_MAX
-                || (expectsSlowScript && write.command.isProgram);
+                || (expectsSlowScript && write.command.isScript);
     }
 
     /// Answers a write that must not run, and returns whether it is one.
@@ -217,7 +217,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         if (isSlow(write)) return false;
         Outcome outcome;
         try {
-            outcome = entry.perform(write.command.decode(machine.calls()), context.programRunner());
+            outcome = entry.perform(write.command.decode(machine.calls()), context.scriptRunner());
         } catch (TurnOverException tooSlow) {
             write.isSlow = true;
             return false;
@@ -343,7 +343,7 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     private void repeatOrReject(OffLoopWrite slow) {
         var command = slow.write.command;
-        var rejection = slow.memory.retryOrReject(command.isProgram ? "script" : "write",
+        var rejection = slow.memory.retryOrReject(command.isScript ? "script" : "write",
                 command.bytes);
         if (rejection == null) {
             start(slow.write, slow.memory);
@@ -396,9 +396,9 @@ final class WriteExecutor implements EntryMaker, Execution {
     }
 
     private void checkTime(OffLoopWrite slow) {
-        boolean isScript = slow.write.command.isProgram;
+        boolean isScript = slow.write.command.isScript;
         long millisMax = isScript
-                ? parts.settings().maintenance().programTime().toMillis()
+                ? parts.settings().maintenance().scriptTime().toMillis()
                 : parts.limits().timeoutMillisMax();
         long millis = slow.elapsed(loop.nanoTime()).toMillis();
         if (millis <= millisMax) return;
@@ -415,7 +415,7 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     /// Stops the script that is under way, and returns false if there is none.
     boolean stopScript() {
-        if (!(state instanceof OffLoop it) || !it.slow().write.command.isProgram) return false;
+        if (!(state instanceof OffLoop it) || !it.slow().write.command.isScript) return false;
         stop(it.slow(), KILLED);
         return true;
     }
@@ -423,7 +423,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     private void finish(OffLoopWrite slow, OffLoopWrite.Done done) {
         if (mustWaitForMemory(done.entry(), ExecutedWrites.NONE)) return;
         becomeIdle();
-        expectsSlowScript = slow.wasSlow() && slow.write.command.isProgram;
+        expectsSlowScript = slow.wasSlow() && slow.write.command.isScript;
         var executed = new ExecutedWrites();
         if (endExecution(done.entry(), slow.write, done.outcome(), executed, space.hasRoom()))
             append(done.entry(), executed);

@@ -171,7 +171,7 @@ public final class Writes {
             Consumer<Outcome> reply) {
         var encoded = forward.commands().get(id.index());
         if (role.execution().isActive() && encoded.length > WriteExecutor.LOOP_COMMAND_BYTES_MAX
-                && !CommandCodec.isProgram(encoded)) {
+                && !CommandCodec.isScript(encoded)) {
             role.enqueue(new PendingWrite(id, Write.undecoded(encoded), forward.ack(),
                     forward.addressee(), deadline, reply));
             return;

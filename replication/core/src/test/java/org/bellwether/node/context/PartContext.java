@@ -85,7 +85,7 @@ public class PartContext implements NodeContext {
     }
 
     @Override
-    public final ProgramRunner programRunner() {
+    public final ProgramRunner scriptRunner() {
         throw new AssertionError("unexpected program");
     }
 

@@ -154,7 +154,7 @@ public final class ChangeNotifier {
         notifications.add(follower -> follower.replaced(database, at));
     }
 
-    /// Adds a message of a program. It is kept also if there is no follower.
+    /// Adds a message of a script. It is kept also if there is no follower.
     public void publish(Bytes channel, Bytes message) {
         messages.add(new Message(channel, message));
         keptBytes += channel.length() + HeapSizes.ofArray(message.length());

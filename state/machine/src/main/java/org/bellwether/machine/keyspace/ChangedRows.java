@@ -62,7 +62,7 @@ final class ChangedRows {
     private long heapBytes;
     private int rowsMax = Integer.MAX_VALUE;
     private long changedBytesMax = Long.MAX_VALUE;
-    /// The changed rows in key order; null until a program lists keys.
+    /// The changed rows in key order; null until a script lists keys.
     private @Nullable NavigableMap<Bytes, @Nullable Versioned> sorted;
     private long addedBlocks;
     private long changedBlockBytes;

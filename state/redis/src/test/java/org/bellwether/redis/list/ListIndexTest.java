@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Many `LREM`s in one write.
 class ListIndexTest {
-    /// Runs a program on the leader, and returns its steps.
+    /// Runs a script on the leader, and returns its steps.
     private static long run(Consumer<Draft> program) {
         var tables = new CallingMachine();
         var layers = new Layers(tables.machine, tables.storage);

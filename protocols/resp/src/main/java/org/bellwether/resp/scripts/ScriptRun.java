@@ -32,12 +32,12 @@ import org.bellwether.resp.connection.WatchedKey;
 import org.bellwether.resp.rights.Denial;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a program. It performs Redis commands on the [Draft], through the same rows of the command table as a connection
-/// does, and checks each against the rights of the user.
+/// One run of a script. It performs Redis commands on the [Draft], through the same rows of the
+/// command table as a connection does, and checks each against the rights of the user.
 ///
 /// The run may be on another thread than the event loop, so it uses the node only through
 /// [#withLoop].
-final class ProgramRun implements ScriptContext {
+final class ScriptRun implements ScriptContext {
     private static final String NO_WRITES = "ERR Write commands are not allowed from read-only"
             + " scripts.";
     private static final String NOT_ALLOWED = "ERR This Redis command is not allowed from script";
@@ -52,32 +52,33 @@ final class ProgramRun implements ScriptContext {
     private static final int FIELD_BYTES = 8;
 
     private final ScriptHost host;
-    private final ProgramCode.Options options;
+    private final ScriptInput.Options options;
     private final Draft draft;
-    private final ProgramMemory memory;
+    private final ScriptMemory memory;
     private final Access access;
     private final String user;
     /// Null unless the client tracks the keys that it reads.
     private final @Nullable Set<Bytes> readKeys;
     private Revision readAt = Revision.NONE;
-    private List<ProgramOutput.Publication> messages = List.of();
+    private List<ScriptOutput.Publication> messages = List.of();
     private long outputBytes;
     private int database;
     /// Whether the running script must not write.
     private boolean isReadOnly;
     /// The protocol of the current command: a script chooses its own.
     private boolean isResp3;
-    /// Zero until a command needs it. Keys do not expire while a program runs, so their time to live stands still too.
+    /// Zero until a command needs it. Keys do not expire while a script runs, so their time to live
+    /// stands still too.
     private long clusterMillis;
     private int messageBytesMax;
 
-    ProgramRun(ScriptHost host, ProgramCode program, int codeBytes, Draft draft) {
+    ScriptRun(ScriptHost host, ScriptInput input, int codeBytes, Draft draft) {
         this.host = host;
-        this.options = program.options();
+        this.options = input.options();
         this.draft = draft;
-        this.memory = new ProgramMemory(draft, codeBytes);
-        this.access = draft.withLoop(() -> host.security().accessOf(program.user()).ofRedis());
-        this.user = Objects.requireNonNullElse(program.user(), "");
+        this.memory = new ScriptMemory(draft, codeBytes);
+        this.access = draft.withLoop(() -> host.security().accessOf(input.user()).ofRedis());
+        this.user = Objects.requireNonNullElse(input.user(), "");
         this.readKeys = options.tracksReads() ? new LinkedHashSet<>() : null;
     }
 
@@ -105,7 +106,7 @@ final class ProgramRun implements ScriptContext {
         return draft.bytesMax();
     }
 
-    ProgramMemory memory() {
+    ScriptMemory memory() {
         return memory;
     }
 
@@ -114,7 +115,7 @@ final class ProgramRun implements ScriptContext {
         draft.addSteps(steps);
     }
 
-    /// @throws ScriptStoppedException if the program has used up its steps
+    /// @throws ScriptStoppedException if the script has used up its steps
     @Override
     public void charge(long steps) {
         draft.addSteps(steps);
@@ -306,16 +307,16 @@ final class ProgramRun implements ScriptContext {
     }
 
     /// Returns the messages since the last call.
-    List<ProgramOutput.Publication> takeMessages() {
+    List<ScriptOutput.Publication> takeMessages() {
         var taken = messages;
         messages = List.of();
         return taken;
     }
 
-    ProgramOutput finish(List<ProgramOutput.CallReply> replies) {
+    ScriptOutput finish(List<ScriptOutput.CallReply> replies) {
         memory.setOutputBytes(0);
         memory.requireRoomForReply(outputBytes);
-        return new ProgramOutput.Finished(replies,
+        return new ScriptOutput.Finished(replies,
                 readKeys == null ? List.of() : List.copyOf(readKeys), readAt);
     }
 
@@ -425,7 +426,7 @@ final class ProgramRun implements ScriptContext {
         if (!draft.publish(channel, message)) {
             addOutput((long) channel.length() + message.length());
             if (messages.isEmpty()) messages = new ArrayList<>();
-            messages.add(new ProgramOutput.Publication(channel, message));
+            messages.add(new ScriptOutput.Publication(channel, message));
         }
         var audience = withLoop(() -> audienceOf(channel));
         // The channel is matched with every pattern.

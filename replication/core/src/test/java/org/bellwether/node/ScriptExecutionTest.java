@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Programs on real nodes. Their code is a word that [#run] knows.
-public class ProgramsTest {
+/// Scripts on real nodes. Their code is a word that [#run] knows.
+public class ScriptExecutionTest {
     public static final Bytes KEY = Bytes.utf8("counter");
 
     @TempDir
@@ -107,7 +107,7 @@ public class ProgramsTest {
     }
 
     @Test
-    void programsAndCommandsOfAllNodesSeeEachOther_inTheOrderOfTheirNode() throws Exception {
+    void scriptsAndCommandsOfAllNodesSeeEachOther_inTheOrderOfTheirNode() throws Exception {
         try (var cluster = new LocalCluster(folder, 3)) {
             cluster.awaitReady();
             var sent = new LinkedHashMap<RunningNode, List<CompletableFuture<Outcome>>>();
@@ -131,7 +131,7 @@ public class ProgramsTest {
     }
 
     @Test
-    void programThatIsStoppedLeavesNothing_notEvenForTheNextOne() throws Exception {
+    void scriptThatIsStoppedLeavesNothing_notEvenForTheNextOne() throws Exception {
         try (var cluster = new LocalCluster(folder, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
@@ -146,23 +146,23 @@ public class ProgramsTest {
     }
 
     @Test
-    void expiryCatchesUpBetweenLongPrograms() throws Exception {
+    void expiryCatchesUpBetweenLongScripts() throws Exception {
         try (var cluster = new LocalCluster(folder, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
             var puts = IntStream.range(0, 40 * Limits.DUE_KEYS_MAX).<Command.Single>mapToObj(
                     i -> new Command.Put(digits(i), KEY, new Expiry.In(1))).toList();
             var expiring = node.store.write(new Command.Batch(puts), TIMEOUT);
-            var programs = Stream.generate(() -> send(node, "slow")).limit(30).toList();
+            var runs = Stream.generate(() -> send(node, "slow")).limit(30).toList();
             expiring.join().orThrow();
 
             await("only the counter is left", () -> node.metadata().keys() == 1);
-            assertFalse(programs.getLast().isDone());
+            assertFalse(runs.getLast().isDone());
         }
     }
 
     @Test
-    void programThatChangesTooMuchIsRefusedWhole() throws Exception {
+    void scriptThatChangesTooMuchIsRefusedWhole() throws Exception {
         try (var cluster = new LocalCluster(folder, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();
@@ -177,7 +177,7 @@ public class ProgramsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"disk", "tables"})
-    void withoutSpace_programsOnlyReadAndDelete(String full) throws Exception {
+    void withoutSpace_scriptsOnlyReadAndDelete(String full) throws Exception {
         try (var cluster = new LocalCluster(folder, 1)) {
             cluster.awaitReady();
             var node = cluster.leader();

@@ -18,15 +18,16 @@ import org.bellwether.frontend.Capability;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.PoppingProgram;
+import org.bellwether.resp.connection.PoppingScript;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.connection.WatchedKey;
 import org.jspecify.annotations.Nullable;
 
-/// A program on the node that its client has asked: one script, or the commands of an `EXEC` with scripts. It makes the code, and
-/// later writes the replies and does what had to wait for the commit.
-public final class ClientProgram implements PoppingProgram {
+/// A script on the node that its client has asked. The commands of an `EXEC` with scripts count as
+/// one script. This class encodes the [ScriptInput], and later writes the replies and does what had
+/// to wait for the commit.
+public final class ClientScript implements PoppingScript {
     private static final String UNREADABLE = "UNKNOWN this node cannot read the leader's reply;"
             + " the script may have run";
     private static final String NO_SCRIPT = " (a transaction runs as a script if it has an option"
@@ -38,17 +39,17 @@ public final class ClientProgram implements PoppingProgram {
     private final KeyValueStore store;
     private final NodeScripts scripts;
     private final List<WatchedKey> watches;
-    private final List<ProgramCode.Call> calls = new ArrayList<>(1);
+    private final List<ScriptInput.Call> calls = new ArrayList<>(1);
     /// The texts of `SCRIPT LOAD` earlier in the transaction, by their SHA-1.
     private Map<Bytes, Bytes> loadedTexts = Map.of();
     /// The SHA-1 of each script whose text is in one of the calls.
     private final Set<Bytes> sentTexts = new HashSet<>();
-    private List<ProgramOutput.CallReply> replies = List.of();
+    private List<ScriptOutput.CallReply> replies = List.of();
     private int repliesWritten;
     private boolean hasScript;
     private final boolean runsAsWrite;
 
-    public ClientProgram(Session session, NodeScripts scripts, List<WatchedKey> watches) {
+    public ClientScript(Session session, NodeScripts scripts, List<WatchedKey> watches) {
         this.session = session;
         this.watches = watches;
         this.store = session.server().store();
@@ -58,7 +59,7 @@ public final class ClientProgram implements PoppingProgram {
 
     /// Adds a request if it needs the store. `PUBLISH` does if the log can carry its message.
     ///
-    /// @return whether the program runs the request
+    /// @return whether the script runs the request
     public boolean add(RespRequest request) {
         var arguments = request.arguments();
         var action = request.action();
@@ -68,7 +69,7 @@ public final class ClientProgram implements PoppingProgram {
         } else if (action instanceof Action.Reads || action instanceof Action.Writes
                 || request.scans()
                 || Capability.LOGGED_MESSAGES.isIn(store) && publishes(arguments)) {
-            calls.add(new ProgramCode.Call(session.database(), arguments, Bytes.EMPTY, null));
+            calls.add(new ScriptInput.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {
             if (request.name().equals(ScriptCommands.LOAD)) rememberText(arguments.bytes(2));
             return false;
@@ -86,32 +87,32 @@ public final class ClientProgram implements PoppingProgram {
         loadedTexts.put(Script.sha1(text.array()), text);
     }
 
-    private ProgramCode.Call scriptCall(EvalCommand command, Arguments arguments) {
+    private ScriptInput.Call scriptCall(EvalCommand command, Arguments arguments) {
         var sha = switch (command.source()) {
             case TEXT -> Script.sha1(arguments.raw(1));
             case SHA -> Script.normalize(arguments.raw(1));
             case FUNCTION -> Bytes.EMPTY;
         };
         if (command.source() != EvalCommand.Source.SHA || scripts.loaded(store).script(sha) != null)
-            return new ProgramCode.Call(session.database(), arguments, sha, null);
+            return new ScriptInput.Call(session.database(), arguments, sha, null);
         var local = scripts.find(store, sha);
         if (local != null) scripts.onCarried(store, local);
         var text = local == null ? loadedTexts.get(sha) : local.text();
         // A transaction may call one large script a thousand times.
         boolean isRepeated = text != null && !sentTexts.add(sha);
-        return new ProgramCode.Call(session.database(), arguments, sha, isRepeated ? null : text);
+        return new ScriptInput.Call(session.database(), arguments, sha, isRepeated ? null : text);
     }
 
     /// Afterwards this keeps only the arguments that the replies need: a name, and a script or a
     /// channel. The heap may have no room for another copy of the others.
     Bytes encode(@Nullable PopId id) {
-        var options = new ProgramCode.Options(session.connection().isResp3(),
+        var options = new ScriptInput.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
                 session.tracking().isTrackingReads(), runsAsWrite);
         var user = session.server().security().nameOf(session.login());
-        var code = new ProgramCode(options, user, watches, calls,
+        var code = new ScriptInput(options, user, watches, calls,
                 id == null ? null : Bytes.wrap(id.encode())).encode();
-        calls.replaceAll(call -> new ProgramCode.Call(call.database(), call.arguments().head(2),
+        calls.replaceAll(call -> new ScriptInput.Call(call.database(), call.arguments().head(2),
                 call.sha(), call.text()));
         return code;
     }
@@ -123,7 +124,7 @@ public final class ClientProgram implements PoppingProgram {
 
     @Override
     public int keptBytesIn(Bytes output) {
-        return ProgramOutput.keptBytesIn(output);
+        return ScriptOutput.keptBytesIn(output);
     }
 
     /// Takes the result of the store.
@@ -133,28 +134,28 @@ public final class ClientProgram implements PoppingProgram {
         return accept(decode(result), out);
     }
 
-    private boolean accept(ProgramOutput output, ReplyWriter out) {
+    private boolean accept(ScriptOutput output, ReplyWriter out) {
         switch (output) {
-            case ProgramOutput.Kept(var _, var inner) -> {
+            case ScriptOutput.Kept(var _, var inner) -> {
                 return accept(inner, out);
             }
-            case ProgramOutput.Timed(var time, var before, var after, var inner) -> {
-                if (inner instanceof ProgramOutput.Finished)
+            case ScriptOutput.Timed(var time, var before, var after, var inner) -> {
+                if (inner instanceof ScriptOutput.Finished)
                     session.tracking().onOwnRevisions(before, after);
                 if (hasScript && calls.size() == 1)
                     session.connection().scriptWindow().onRan(calls.getFirst().arguments(), time);
                 return accept(inner, out);
             }
-            case ProgramOutput.Finished(var all, var _, var _) when all.size() != calls.size() ->
+            case ScriptOutput.Finished(var all, var _, var _) when all.size() != calls.size() ->
                 out.error(UNREADABLE);
-            case ProgramOutput.Finished(var all, var readKeys, var readAt) -> {
+            case ScriptOutput.Finished(var all, var readKeys, var readAt) -> {
                 replies = all;
                 session.server().node().messages().publishAfterLog();
                 if (!readKeys.isEmpty()) track(readKeys, readAt);
                 return true;
             }
-            case ProgramOutput.WatchFailed() -> out.nullArray();
-            case ProgramOutput.Stopped(var error) -> {
+            case ScriptOutput.WatchFailed() -> out.nullArray();
+            case ScriptOutput.Stopped(var error) -> {
                 report(error.replaceAll("[^ -~]", "?"));
                 out.error(hasScript || runsAsWrite ? error : error + NO_SCRIPT);
             }
@@ -170,18 +171,18 @@ public final class ClientProgram implements PoppingProgram {
             scripts.logStopped(error);
     }
 
-    /// Whether the program has met a limit, or an error that Redis does not have.
+    /// Whether the script has met a limit, or an error that Redis does not have.
     static boolean wasStopped(Outcome outcome) {
         return outcome instanceof Outcome.Applied(Result.Output(var bytes), var _)
-                ? ProgramOutput.isStopped(bytes)
+                ? ScriptOutput.isStopped(bytes)
                 : outcome instanceof Outcome.Refused(Refusal.OverLimit _);
     }
 
-    private static ProgramOutput decode(Result result) {
+    private static ScriptOutput decode(Result result) {
         try {
-            return ProgramOutput.decode(((Result.Output) result).bytes());
+            return ScriptOutput.decode(((Result.Output) result).bytes());
         } catch (IllegalArgumentException garbled) {
-            return new ProgramOutput.Stopped(UNREADABLE);
+            return new ScriptOutput.Stopped(UNREADABLE);
         }
     }
 

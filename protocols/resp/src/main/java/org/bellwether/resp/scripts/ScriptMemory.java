@@ -4,9 +4,9 @@ import org.bellwether.api.Draft;
 import org.bellwether.api.Limits;
 import org.bellwether.memory.MemoryBudget;
 
-/// Tells the store how much memory one program holds beside its changes: its decoded request, the
-/// values of its script, and replies.
-final class ProgramMemory {
+/// Tells the store how much memory one script holds beside its changes: its decoded request, its
+/// Lua values, and replies.
+final class ScriptMemory {
     private static final long SCRIPT_BYTES_MAX = MemoryBudget.ofProcess().scriptValueBytes();
     /// An argument of a write is copied into rows, and for the log.
     private static final int ARGUMENT_COPIES = 2;
@@ -18,7 +18,7 @@ final class ProgramMemory {
     private long scriptBytes;
     private long outputBytes;
 
-    ProgramMemory(Draft draft, int codeBytes) {
+    ScriptMemory(Draft draft, int codeBytes) {
         this.draft = draft;
         this.requestBytes = codeBytes;
     }
@@ -39,7 +39,7 @@ final class ProgramMemory {
         scriptBytes = 0;
     }
 
-    /// @param bytes of the replies that the program keeps until its end
+    /// @param bytes of the replies that the script keeps until its end
     void setOutputBytes(long bytes) {
         outputBytes = bytes;
     }

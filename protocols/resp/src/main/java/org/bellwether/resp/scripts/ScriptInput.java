@@ -10,12 +10,12 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.connection.WatchedKey;
 import org.jspecify.annotations.Nullable;
 
-/// Commands of one client that run as one program, with all that another node needs to run them. `docs/formats.md` has the
-/// encoding.
+/// Commands of one client that run as one script, with all that another node needs to run them.
+/// `docs/formats.md` has the encoding.
 ///
 /// @param user  see [ClusterSecurity#nameOf]
 /// @param popId see [org.bellwether.api.Draft#keepRemoved]; needs version 7 of the rules
-record ProgramCode(Options options, String user, List<WatchedKey> watches, List<Call> calls,
+record ScriptInput(Options options, String user, List<WatchedKey> watches, List<Call> calls,
         @Nullable Bytes popId) {
     private static final int FORMAT = 1;
 
@@ -67,19 +67,19 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
     }
 
     /// @throws IllegalArgumentException if the code is not valid
-    static ProgramCode decode(Bytes code) {
+    static ScriptInput decode(Bytes code) {
         var in = new FieldReader(code.array());
         int format = in.u8();
         if (format != FORMAT) {
             throw new IllegalArgumentException(
                     "a program of version " + format + "; this node runs version " + FORMAT);
         }
-        var program = new ProgramCode(Options.of(in.u8()), in.text(),
+        var input = new ScriptInput(Options.of(in.u8()), in.text(),
                 in.list(13, "watched keys",
                         () -> new WatchedKey(in.u8(), ItemFields.readWatch(in))),
                 in.list(14, "commands", () -> readCall(in)), in.isAtEnd() ? null : in.bytes());
         in.end("the program");
-        return program;
+        return input;
     }
 
     private static Call readCall(FieldReader in) {

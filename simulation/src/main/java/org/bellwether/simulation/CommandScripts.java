@@ -15,10 +15,11 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.redis.RedisCommands;
 
-/// Programs that do what one command does: they read its key, check the condition themselves, and write without a condition. So
-/// a program that sees an old state makes the history of its key not linearizable.
-final class CommandPrograms {
-    private CommandPrograms() {}
+/// Scripts that do what one command does: they read its key, check the condition themselves, and
+/// write without a condition. So a script that sees an old state makes the history of its key not
+/// linearizable.
+final class CommandScripts {
+    private CommandScripts() {}
 
     static Command.Program of(Command.Single command) {
         return new Command.Program(Bytes.wrap(CommandCodec.encode(command)));

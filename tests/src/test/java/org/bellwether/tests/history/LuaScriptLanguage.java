@@ -19,15 +19,15 @@ import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.resp.RespScripts;
-import org.bellwether.simulation.ProgramLanguage;
-import org.bellwether.simulation.ProgramLanguage.KeyProgram;
-import org.bellwether.simulation.ProgramLanguage.ProgramEnd;
+import org.bellwether.simulation.ScriptLanguage;
+import org.bellwether.simulation.ScriptLanguage.ScriptEnd;
+import org.bellwether.simulation.ScriptLanguage.SingleKeyScript;
 import org.bellwether.simulation.history.Operation;
 import org.bellwether.simulation.history.Operation.Kind;
 
 /// Gives simulated nodes the script runner of the server, and their clients the [KeyScripts]. `docs/formats.md` has the encoding
 /// of code and output.
-final class LuaPrograms implements ProgramLanguage {
+final class LuaScriptLanguage implements ScriptLanguage {
     private static final int FORMAT = 1;
     private static final int FINISHED = 1;
     private static final int STOPPED = 3;
@@ -37,7 +37,7 @@ final class LuaPrograms implements ProgramLanguage {
     private final Set<String> answeredScripts = ConcurrentHashMap.newKeySet();
 
     /// @param drafts can plant a bug between the runner and the node
-    LuaPrograms(UnaryOperator<Draft> drafts) {
+    LuaScriptLanguage(UnaryOperator<Draft> drafts) {
         this.drafts = drafts;
     }
 
@@ -52,8 +52,8 @@ final class LuaPrograms implements ProgramLanguage {
         return (code, draft) -> scripts.run(code, drafts.apply(draft));
     }
 
-    private static String script(KeyProgram program) {
-        return KeyScripts.body(program.kind(), program.guard()) + switch (program.end()) {
+    private static String source(SingleKeyScript script) {
+        return KeyScripts.body(script.kind(), script.guard()) + switch (script.end()) {
             case RETURNS -> KeyScripts.RETURN;
             case FAILS -> KeyScripts.FAIL;
             case IS_STOPPED -> KeyScripts.EXCEED;
@@ -61,44 +61,44 @@ final class LuaPrograms implements ProgramLanguage {
     }
 
     @Override
-    public Bytes encode(KeyProgram program) {
-        var script = script(program);
-        var arguments = new ArrayList<>(List.of(program.kind() == Kind.GET ? "EVAL_RO" : "EVAL",
-                script, "1", program.key()));
-        arguments.addAll(KeyScripts.arguments(program.guard(), program.value()));
+    public Bytes encode(SingleKeyScript script) {
+        var source = source(script);
+        var arguments = new ArrayList<>(List.of(script.kind() == Kind.GET ? "EVAL_RO" : "EVAL",
+                source, "1", script.key()));
+        arguments.addAll(KeyScripts.arguments(script.guard(), script.value()));
         // No options, no user, no watched keys, and one command in database 0.
         var out = new FieldWriter(256).u8(FORMAT).u8(0).text("").i32(0).i32(1).u8(0)
                 .i32(arguments.size());
         for (var argument : arguments)
             out.text(argument);
-        return Bytes.wrap(out.text(sha1(script)).bool(false).toBytes());
+        return Bytes.wrap(out.text(sha1(source)).bool(false).toBytes());
     }
 
-    private static String sha1(String script) {
+    private static String sha1(String source) {
         try {
             return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-1").digest(script.getBytes(UTF_8)));
+                    .formatHex(MessageDigest.getInstance("SHA-1").digest(source.getBytes(UTF_8)));
         } catch (NoSuchAlgorithmException missing) {
             throw new IllegalStateException(missing);
         }
     }
 
     @Override
-    public int valueRead(KeyProgram program, Bytes output) {
+    public int valueRead(SingleKeyScript script, Bytes output) {
         var in = new FieldReader(output.array());
-        boolean isStopped = program.end() == ProgramEnd.IS_STOPPED;
+        boolean isStopped = script.end() == ScriptEnd.IS_STOPPED;
         if (in.u8() != FORMAT || in.u8() != (isStopped ? STOPPED : FINISHED)
                 || (!isStopped && in.i32() != 1))
             throw new IllegalArgumentException(output.toString());
         var reply = in.text();
-        var expected = switch (program.end()) {
+        var expected = switch (script.end()) {
             case RETURNS -> NUMBER;
             case FAILS -> KeyScripts.FAILURE;
             case IS_STOPPED -> KeyScripts.OVER_LIMIT;
         };
         var matcher = expected.matcher(reply.startsWith("-") ? reply.substring(1) : reply);
         if (!matcher.lookingAt()) throw new IllegalArgumentException(reply);
-        answeredScripts.add(script(program));
+        answeredScripts.add(source(script));
         return isStopped ? Operation.ABSENT : Integer.parseInt(matcher.group(1));
     }
 }

@@ -11,11 +11,12 @@ import org.bellwether.api.Result;
 import org.bellwether.fields.PopId;
 import org.bellwether.redis.RedisCommands;
 
-/// Programs that take jobs as schedulers do: they run some Redis commands, and reply as the first does.
-final class JobPrograms {
+/// Scripts that take jobs as schedulers do: they run some Redis commands, and reply as the first
+/// does.
+final class JobScripts {
     private static final Bytes MARK = Bytes.utf8("take jobs;");
 
-    private JobPrograms() {}
+    private JobScripts() {}
 
     /// @param lines the commands, separated by semicolons
     static Command.Program of(PopId id, String lines) {
@@ -23,7 +24,7 @@ final class JobPrograms {
                 Bytes.utf8(MARK.toUtf8() + HexFormat.of().formatHex(id.encode()) + ";" + lines));
     }
 
-    /// Returns a runner that passes all other programs on.
+    /// Returns a runner that passes all other scripts on.
     static ProgramRunner before(ProgramRunner other) {
         return (code, draft) -> code.startsWith(MARK) ? run(code, draft) : other.run(code, draft);
     }

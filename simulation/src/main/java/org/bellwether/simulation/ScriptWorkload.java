@@ -17,18 +17,19 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
 import org.bellwether.node.Node;
-import org.bellwether.simulation.ProgramLanguage.KeyProgram;
-import org.bellwether.simulation.ProgramLanguage.ProgramEnd;
+import org.bellwether.simulation.ScriptLanguage.ScriptEnd;
+import org.bellwether.simulation.ScriptLanguage.SingleKeyScript;
 import org.bellwether.simulation.history.Operation;
 import org.bellwether.simulation.history.Operation.Answer;
 import org.bellwether.simulation.history.Operation.Guard;
 import org.bellwether.simulation.history.Operation.Kind;
 import org.jspecify.annotations.Nullable;
 
-/// Clients that send the programs of a [ProgramLanguage], and some plain commands, to one hot key. Each answer shows the value
-/// that the request has found. A stopped program is left out of the history, so a trace of its write makes the history not
-/// linearizable. The key is replaced before its history is too hard to check.
-final class ProgramClients {
+/// Clients that send the scripts of a [ScriptLanguage], and some plain commands, to one hot key.
+/// Each answer shows the value that the request has found. A stopped script is left out of the
+/// history, so a trace of its write makes the history not linearizable. The key is replaced before
+/// its history is too hard to check.
+final class ScriptWorkload {
     private static final long THINK = 20 * World.MILLI;
     /// Requests that are sent together often share a turn of the leader.
     private static final int BURST_MAX = 3;
@@ -42,7 +43,7 @@ final class ProgramClients {
     private final World world;
     private final Chance chance;
     private final List<SimulatedNode> nodes;
-    private final ProgramLanguage language;
+    private final ScriptLanguage language;
     private final Map<String, List<Operation>> histories = new LinkedHashMap<>();
     private HotKey hot;
     private int valuesMade;
@@ -61,21 +62,21 @@ final class ProgramClients {
         }
     }
 
-    /// @param isPlain whether a command does the work instead of the program
-    private record SentProgram(HotKey key, KeyProgram program, boolean isPlain, String client,
+    /// @param isPlain whether a command does the work instead of the script
+    private record SentScript(HotKey key, SingleKeyScript script, boolean isPlain, String client,
             long called) {
         boolean mayChangeKey() {
-            return program.kind() != Kind.GET && program.end() != ProgramEnd.IS_STOPPED;
+            return script.kind() != Kind.GET && script.end() != ScriptEnd.IS_STOPPED;
         }
 
         Operation operation(long returned, Guard guard, Answer answer) {
-            return new Operation(client, called, returned, program.kind(), guard, program.value(),
+            return new Operation(client, called, returned, script.kind(), guard, script.value(),
                     answer);
         }
     }
 
-    ProgramClients(World world, Chance chance, List<SimulatedNode> nodes,
-            ProgramLanguage language) {
+    ScriptWorkload(World world, Chance chance, List<SimulatedNode> nodes,
+            ScriptLanguage language) {
         this.world = world;
         this.chance = chance;
         this.nodes = nodes;
@@ -112,7 +113,7 @@ final class ProgramClients {
         return key;
     }
 
-    private KeyProgram pickProgram() {
+    private SingleKeyScript pickScript() {
         var kind = switch (chance.below(10)) {
             case 0, 1, 2 -> Kind.GET;
             case 3, 4 -> Kind.ADD;
@@ -125,25 +126,25 @@ final class ProgramClients {
             case ADD -> 1;
             case PUT -> VALUE_STEP * ++valuesMade;
         };
-        var end = ProgramEnd.RETURNS;
+        var end = ScriptEnd.RETURNS;
         if (kind == Kind.PUT && !compares && chance.percent(30))
-            end = chance.percent(30) ? ProgramEnd.IS_STOPPED : ProgramEnd.FAILS;
-        return new KeyProgram(hot.name, kind,
+            end = chance.percent(30) ? ScriptEnd.IS_STOPPED : ScriptEnd.FAILS;
+        return new SingleKeyScript(hot.name, kind,
                 compares ? new Guard.Is(hot.lastSeen) : Operation.ALWAYS, value, end);
     }
 
     private void send(SimulatedNode node) {
         if (hot.requests >= REQUESTS_OF_A_KEY_MAX || hot.openWrites >= OPEN_WRITES_MAX)
             hot = newKey();
-        var program = pickProgram();
-        boolean hasCommand = program.end() == ProgramEnd.RETURNS && program.kind() != Kind.ADD
-                && program.guard().equals(Operation.ALWAYS);
-        var sent = new SentProgram(hot, program, hasCommand && chance.percent(50),
+        var script = pickScript();
+        boolean hasCommand = script.end() == ScriptEnd.RETURNS && script.kind() != Kind.ADD
+                && script.guard().equals(Operation.ALWAYS);
+        var sent = new SentScript(hot, script, hasCommand && chance.percent(50),
                 "n" + (node.index() + 1), world.now());
         hot.requests++;
         if (sent.mayChangeKey()) hot.openWrites++;
         pending++;
-        world.note(node.index(), "asked", program, sent.isPlain() ? 0 : 1);
+        world.note(node.index(), "asked", script, sent.isPlain() ? 0 : 1);
         boolean[] isAnswered = {false};
         Consumer<Outcome> once = outcome -> {
             if (isAnswered[0]) return;
@@ -156,40 +157,40 @@ final class ProgramClients {
         node.onLoop(it -> submit(it, sent, once));
     }
 
-    private void submit(Node node, SentProgram sent, Consumer<Outcome> reply) {
-        var program = sent.program();
-        var key = Bytes.utf8(program.key());
-        if (program.kind() == Kind.GET) {
+    private void submit(Node node, SentScript sent, Consumer<Outcome> reply) {
+        var script = sent.script();
+        var key = Bytes.utf8(script.key());
+        if (script.kind() == Kind.GET) {
             Read read = sent.isPlain()
                     ? new Read.Get(key)
-                    : new Read.Program(language.encode(program));
+                    : new Read.Program(language.encode(script));
             node.store().read(read,
                     chance.percent(50) ? Consistency.LINEARIZABLE : Consistency.LEASE,
                     TIMEOUT, reply);
         } else {
             Command command = sent.isPlain()
-                    ? new Command.Put(key, Bytes.utf8(Integer.toString(program.value())),
+                    ? new Command.Put(key, Bytes.utf8(Integer.toString(script.value())),
                             Condition.ALWAYS, Expiry.NEVER, true)
-                    : new Command.Program(language.encode(program));
+                    : new Command.Program(language.encode(script));
             node.store().write(command, TIMEOUT, reply);
         }
     }
 
-    private void answered(SentProgram sent, Outcome outcome) {
+    private void answered(SentScript sent, Outcome outcome) {
         if (sent.mayChangeKey() && !(outcome instanceof Outcome.Unknown)) sent.key().openWrites--;
         switch (outcome) {
             case Outcome.Applied(var result, var _) -> {
                 try {
-                    record(sent, valueRead(sent.program(), result));
+                    record(sent, valueRead(sent.script(), result));
                 } catch (IllegalArgumentException unexpected) {
                     world.violated(
-                            sent.program() + " was answered with " + unexpected.getMessage());
+                            sent.script() + " was answered with " + unexpected.getMessage());
                 }
             }
             case Outcome.Unknown _ -> {
                 if (sent.mayChangeKey()) {
                     sent.key().operations.add(sent.operation(Operation.NEVER,
-                            sent.program().guard(), Operation.UNKNOWN));
+                            sent.script().guard(), Operation.UNKNOWN));
                 }
             }
             // These outcomes promise that nothing happened.
@@ -197,18 +198,18 @@ final class ProgramClients {
             }
             case Outcome.Refused(var why) when why instanceof Refusal.StorageFull
                     || why instanceof Refusal.Conflict -> {
-                // The disk is full, or the cluster's rules are too old for programs.
+                // The disk is full, or the cluster's rules are too old for scripts.
             }
             case Outcome.Refused _, Outcome.Accepted _ ->
-                world.violated(sent.program() + " was answered with " + outcome);
+                world.violated(sent.script() + " was answered with " + outcome);
         }
     }
 
-    private int valueRead(KeyProgram program, Result result) {
+    private int valueRead(SingleKeyScript script, Result result) {
         return switch (result) {
             case Result.Output(var output) -> {
                 world.counts().count(FaultCounts.Kind.PROGRAMS);
-                yield language.valueRead(program, output);
+                yield language.valueRead(script, output);
             }
             case Result.Found(var row) -> numberIn(row);
             case Result.Before(var row) -> numberIn(row);
@@ -221,26 +222,26 @@ final class ProgramClients {
         return row == null ? Operation.ABSENT : Integer.parseInt(row.value().toUtf8());
     }
 
-    private void record(SentProgram sent, int found) {
-        var program = sent.program();
-        if (program.end() == ProgramEnd.IS_STOPPED) return;
+    private void record(SentScript sent, int found) {
+        var script = sent.script();
+        if (script.end() == ScriptEnd.IS_STOPPED) return;
         world.note(-1, "has found", found, found);
-        boolean isRefused = program.guard() instanceof Guard.Is(int expected) && expected != found;
+        boolean isRefused = script.guard() instanceof Guard.Is(int expected) && expected != found;
         long now = world.now();
-        sent.key().operations.add(switch (program.kind()) {
+        sent.key().operations.add(switch (script.kind()) {
             case GET -> sent.operation(now, Operation.ALWAYS, new Answer.Saw(found));
             case ADD ->
-                sent.operation(now, Operation.ALWAYS, new Answer.Sum(found + program.value()));
+                sent.operation(now, Operation.ALWAYS, new Answer.Sum(found + script.value()));
             // The guard makes the checker test the value that the write has replaced.
             case PUT, DELETE -> isRefused
-                    ? sent.operation(now, program.guard(), new Answer.Refused(found))
+                    ? sent.operation(now, script.guard(), new Answer.Refused(found))
                     : sent.operation(now, new Guard.Is(found),
                             new Answer.Done(found != Operation.ABSENT));
         });
-        sent.key().lastSeen = switch (program.kind()) {
+        sent.key().lastSeen = switch (script.kind()) {
             case GET -> found;
-            case ADD -> found + program.value();
-            case PUT, DELETE -> isRefused ? found : program.value();
+            case ADD -> found + script.value();
+            case PUT, DELETE -> isRefused ? found : script.value();
         };
     }
 }

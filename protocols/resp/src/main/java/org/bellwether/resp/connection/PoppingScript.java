@@ -6,7 +6,7 @@ import org.bellwether.fields.PopId;
 import org.jspecify.annotations.Nullable;
 
 /// A script or a transaction that may take jobs from a queue, as redelivery sees it.
-public interface PoppingProgram {
+public interface PoppingScript {
     /// @param id names the elements that the leader keeps; null to keep none
     Command asWrite(@Nullable PopId id);
 

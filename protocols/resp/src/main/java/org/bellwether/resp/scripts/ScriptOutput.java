@@ -7,8 +7,9 @@ import org.bellwether.api.Revision;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 
-/// The result of a [ProgramCode], for the node that the client has asked. `docs/formats.md` has the encoding.
-sealed interface ProgramOutput {
+/// The result of a [ScriptInput], for the node that the client has asked. `docs/formats.md` has the
+/// encoding.
+sealed interface ScriptOutput {
     int FORMAT = 1;
     int FINISHED = 1;
     int WATCH_FAILED = 2;
@@ -22,20 +23,21 @@ sealed interface ProgramOutput {
     /// @param readKeys that scripts have read, if the client tracks them
     /// @param readAt   the revision at which the first of them was read
     record Finished(List<CallReply> replies, List<Bytes> readKeys,
-            Revision readAt) implements ProgramOutput {}
+            Revision readAt) implements ScriptOutput {}
 
     /// A watched key has changed, and no command has run.
-    record WatchFailed() implements ProgramOutput {}
+    record WatchFailed() implements ScriptOutput {}
 
-    /// The program has changed nothing.
-    record Stopped(String error) implements ProgramOutput {}
+    /// The script has changed nothing.
+    record Stopped(String error) implements ScriptOutput {}
 
-    /// Another output, with the time that its program has run, and the store's revisions before and after it.
+    /// Another output, with the time that its script has run, and the store's revisions before and
+    /// after it.
     record Timed(Duration time, Revision before, Revision after,
-            ProgramOutput output) implements ProgramOutput {}
+            ScriptOutput output) implements ScriptOutput {}
 
     /// Another output, with the size of the elements in it that are kept for redelivery.
-    record Kept(int bytes, ProgramOutput output) implements ProgramOutput {}
+    record Kept(int bytes, ScriptOutput output) implements ScriptOutput {}
 
     /// @param reply       in the client's protocol
     /// @param hasCompiled whether the command has a script without syntax errors
@@ -74,7 +76,7 @@ sealed interface ProgramOutput {
     }
 
     /// @throws IllegalArgumentException if the output is not valid
-    static ProgramOutput decode(Bytes bytes) {
+    static ScriptOutput decode(Bytes bytes) {
         var in = new FieldReader(bytes.array());
         int format = in.u8();
         if (format != FORMAT) throw new IllegalArgumentException("an output of version " + format);
@@ -86,7 +88,7 @@ sealed interface ProgramOutput {
         return output;
     }
 
-    private static ProgramOutput readTimed(int kind, FieldReader in) {
+    private static ScriptOutput readTimed(int kind, FieldReader in) {
         return kind == TIMED
                 ? new Timed(Duration.ofNanos(in.natural()), in.revision(), in.revision(),
                         read(in.u8(), in))
@@ -113,7 +115,7 @@ sealed interface ProgramOutput {
         return kind == STOPPED;
     }
 
-    private static ProgramOutput read(int kind, FieldReader in) {
+    private static ScriptOutput read(int kind, FieldReader in) {
         return switch (kind) {
             case FINISHED -> new Finished(in.list(10, "replies", () -> readReply(in)),
                     in.list(4, "keys", in::bytes), in.revision());

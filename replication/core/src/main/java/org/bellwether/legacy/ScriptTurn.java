@@ -20,17 +20,17 @@ import org.bellwether.request.RequestDescription;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the programs among the writes that the leader appends in one turn, and replaces each by its
+/// Runs the scripts among the writes that the leader appends in one turn, and replaces each by its
 /// effects.
 ///
-/// A program must see everything that stands before it in the log. So it waits until the tables
+/// A script must see everything that stands before it in the log. So it waits until the tables
 /// have all entries, and then runs in an [EntryRehearsal] behind the earlier writes of the same
 /// turn. Its entry has the time of that dry run, so every node that applies the effects gets the
-/// state that the program has seen.
+/// state that the script has seen.
 ///
 /// A transaction that might exceed a limit is tried in the same way. Version 4 would refuse only
 /// some of its steps, so the leader refuses it whole.
-final class ProgramTurn {
+final class ScriptTurn {
     /// So many of the longest values fit into any reply.
     private static final int VALUES_IN_ANSWER = 4;
 
@@ -41,7 +41,7 @@ final class ProgramTurn {
     private final @Nullable ReservedSpace reserve;
     /// The writes to append, in order.
     private final List<PendingWrite> accepted = new ArrayList<>();
-    /// Programs that are not appended, and their outcomes.
+    /// Scripts that are not appended, and their outcomes.
     private final Map<PendingWrite, Outcome> refused = new LinkedHashMap<>(0);
     private @Nullable EntryRehearsal dryRun;
     /// How many of the accepted writes the dry run contains.
@@ -51,7 +51,7 @@ final class ProgramTurn {
 
     /// @param stamp   of all entries of this turn
     /// @param reserve null if there is space for any write
-    ProgramTurn(Machine machine, ProgramRunner runner, AppendTurn turn, Stamp stamp,
+    ScriptTurn(Machine machine, ProgramRunner runner, AppendTurn turn, Stamp stamp,
             @Nullable ReservedSpace reserve) {
         this.machine = machine;
         this.runner = runner;
@@ -63,10 +63,10 @@ final class ProgramTurn {
     /// Whether this turn takes the write. After the first one that it does not take, it takes none.
     boolean accepts(PendingWrite write) {
         if (isFull) return false;
-        var code = write.command.isProgram
+        var code = write.command.isScript
                 ? ((Command.Program) write.command.decode(machine.calls())).code()
                 : null;
-        // A program that is too new for the rules is refused like any other such write.
+        // A script that is too new for the rules is refused like any other such write.
         var transaction = code == null ? unboundedTransaction(write) : null;
         if (code == null && transaction == null || write.command.version > machine.version()) {
             isFull = !turn.accepts(write);
@@ -117,7 +117,7 @@ final class ProgramTurn {
         dryRun = state;
         for (; performed < accepted.size(); performed++) {
             var earlier = accepted.get(performed);
-            if (!earlier.command.isProgram) state.perform(earlier.command.encoded());
+            if (!earlier.command.isScript) state.perform(earlier.command.encoded());
         }
         return state;
     }
@@ -142,23 +142,23 @@ final class ProgramTurn {
             state.spoil();
             return true;
         }
-        // Otherwise the program runs again in the next turn.
+        // Otherwise the script runs again in the next turn.
         if (!turn.accepts(replacement)) return false;
         accepted.add(replacement);
         performed++;
         return true;
     }
 
-    /// Returns the outcome of the effects, with the result of their program.
-    private static Outcome withOutput(Outcome ofEffects, Outcome ofProgram) {
+    /// Returns the outcome of the effects, with the result of their script.
+    private static Outcome withOutput(Outcome ofEffects, Outcome ofScript) {
         if (!(ofEffects instanceof Outcome.Applied(var result, var at))) return ofEffects;
-        var output = ((Outcome.Applied) ofProgram).result();
+        var output = ((Outcome.Applied) ofScript).result();
         return new Outcome.Applied(result instanceof Result.Replicated(var _, boolean everywhere)
                 ? new Result.Replicated(output, everywhere)
                 : output, at);
     }
 
-    /// Answers the programs that have failed, and returns the writes to append.
+    /// Answers the scripts that have failed, and returns the writes to append.
     List<PendingWrite> finish() {
         refused.forEach(PendingWrite::answer);
         return accepted;
