@@ -4,7 +4,7 @@ import java.util.List;
 
 /// **Internal:** not for applications.
 ///
-/// The keys that a request reads and writes. The rights that it needs follow from this.
+/// The keys that a request reads and writes. The permissions that it needs follow from this.
 ///
 /// @param read    the keys whose values the response or another key may show
 /// @param written the keys that it may change

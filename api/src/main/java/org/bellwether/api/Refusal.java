@@ -88,7 +88,7 @@ public sealed interface Refusal {
     /// The lease has ended, or never existed.
     record NoLease(long id) implements Refusal {}
 
-    /// The user has no right to do this.
+    /// The user has no permission to do this.
     record Forbidden(String what) implements Refusal {}
 
     /// The leader's disk is full. Reads continue; writes are refused until there is free space.

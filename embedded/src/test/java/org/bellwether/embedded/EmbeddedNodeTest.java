@@ -33,7 +33,7 @@ import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Limits;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Revision;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
@@ -103,7 +103,7 @@ class EmbeddedNodeTest {
         var initial = InitialSecurity.create(null, "a good password", true,
                 System.currentTimeMillis());
         var settings = Objects.requireNonNull(SecuritySettings.of(initial.settings()));
-        var rules = List.of(new Rule(Right.READ, Bytes.utf8("p".repeat(8_000))));
+        var rules = List.of(new Rule(Permission.READ, Bytes.utf8("p".repeat(8_000))));
         for (int i = 0; i < 65; i++)
             settings = settings.withUser(new User("u" + i, true, List.of(), rules));
         var full = initial.settings().next(settings.encode());

@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.frontend.security.Access;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.exchange.ProblemResponse;
@@ -43,10 +43,10 @@ final class QueuesRoute {
     private JsonObject describe(QueueReport.Listed report, Access access) {
         var settings = QueuePrefixes.of(node.store().settings());
         var queues = report.queues().stream()
-                .filter(queue -> access.allows(Right.READ, queue.key())).sorted(ORDER)
+                .filter(queue -> access.allows(Permission.READ, queue.key())).sorted(ORDER)
                 .map(queue -> describe(queue).with("covered", settings.cover(queue.key())))
                 .toList();
-        boolean readsAllKeys = access.allowsAll(Right.READ, Bytes.EMPTY);
+        boolean readsAllKeys = access.allowsAll(Permission.READ, Bytes.EMPTY);
         boolean needsUpgrade = node.store().cluster().rules().version() < RulesVersion.V7;
         return new JsonObject().with("queues", queues)
                 .withPresent("needs_upgrade", needsUpgrade ? true : null)

@@ -98,7 +98,7 @@ public final class UserCommand {
             var user = GeneratedPassword.send(nodes.client(),
                     Call.json("PUT", pathOf(name), fields).withHeader(condition, "*"), password);
             System.out.println("user " + name + (isEnabled(user) ? ": " : " (disabled): ")
-                    + rights(user));
+                    + permissions(user));
             if (!password.isEmpty()) System.out.println("shown only once: password " + password);
         }
     }
@@ -179,7 +179,7 @@ public final class UserCommand {
             var table = new TextTable().row("USER", "ENABLED", "PASSWORDS", "RIGHTS");
             for (var user : NodeJson.objects(NodeJson.object(answer), "users")) {
                 table.row(NodeJson.text(user, "name"), isEnabled(user) ? "yes" : "no",
-                        Long.toString(NodeJson.number(user, "passwords")), rights(user));
+                        Long.toString(NodeJson.number(user, "passwords")), permissions(user));
             }
             System.out.print(json ? Printable.json(answer.text()) + "\n" : table);
         }
@@ -189,13 +189,13 @@ public final class UserCommand {
         return Boolean.TRUE.equals(user.get("enabled"));
     }
 
-    private static String rights(Map<?, ?> user) {
+    private static String permissions(Map<?, ?> user) {
         var words = new ArrayList<String>();
-        if (user.get("rights") instanceof Map<?, ?> rights) {
-            rights.forEach((right, given) -> {
+        if (user.get("rights") instanceof Map<?, ?> permissions) {
+            permissions.forEach((right, given) -> {
                 if (Boolean.TRUE.equals(given)) words.add(right.toString());
                 var name = right.toString();
-                for (var prefix : NodeJson.texts(rights, name)) {
+                for (var prefix : NodeJson.texts(permissions, name)) {
                     words.add(name.replace(BASE64, "") + " " + (name.endsWith(BASE64)
                             ? Printable.line(Base64.getDecoder().decode(prefix))
                             : Printable.line(prefix)) + "*");

@@ -26,7 +26,7 @@ import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.Secrets;
 import org.bellwether.frontend.security.User;
@@ -170,15 +170,15 @@ final class ClusterFile {
             switch (name) {
                 case "password-file" -> digests.add(digestIn(file.resolveSibling(value)));
                 case "prefix" ->
-                    rules.addAll(rulesFor(value, Right.READ, Right.WRITE, Right.CHANNEL));
-                case "read" -> rules.addAll(rulesFor(value, Right.READ));
-                case "write" -> rules.addAll(rulesFor(value, Right.WRITE));
-                case "channel" -> rules.addAll(rulesFor(value, Right.CHANNEL));
+                    rules.addAll(rulesFor(value, Permission.READ, Permission.WRITE, Permission.CHANNEL));
+                case "read" -> rules.addAll(rulesFor(value, Permission.READ));
+                case "write" -> rules.addAll(rulesFor(value, Permission.WRITE));
+                case "channel" -> rules.addAll(rulesFor(value, Permission.CHANNEL));
                 default -> flags.put(name, new Flags().convert(value));
             }
         });
         var name = section.heading().substring(USER.length());
-        if (flags.getOrDefault("metrics", false)) rules.add(new Rule(Right.METRICS, Bytes.EMPTY));
+        if (flags.getOrDefault("metrics", false)) rules.add(new Rule(Permission.METRICS, Bytes.EMPTY));
         if (flags.getOrDefault("admin", name.equals(InitialSecurity.ADMIN))) rules.add(Rule.ADMIN);
         require(users.size() < Declaration.USERS_MAX,
                 "a cluster file has at most " + Declaration.USERS_MAX + " users");
@@ -193,10 +193,10 @@ final class ClusterFile {
         return PasswordHash.digest(password.getBytes(UTF_8));
     }
 
-    private static List<Rule> rulesFor(String prefix, Right... rights) {
+    private static List<Rule> rulesFor(String prefix, Permission... permissions) {
         require(!prefix.endsWith("*"),
                 "a prefix is not a pattern: omit the *; \"\" matches all");
-        return Stream.of(rights).map(right -> new Rule(right, Bytes.utf8(prefix))).toList();
+        return Stream.of(permissions).map(permission -> new Rule(permission, Bytes.utf8(prefix))).toList();
     }
 
     /// Afterwards, errors refer to the section's heading.

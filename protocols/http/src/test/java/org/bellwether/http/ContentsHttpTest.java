@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.frontend.json.JsonValues;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.Certificates;
@@ -266,7 +266,7 @@ class ContentsHttpTest {
     @Test
     void aTokenStandsForThePassword_andGetsNoOtherToken() throws Exception {
         var rules = List.of(Certificates.createAuthority(0));
-        var app = LoginHttpTest.user("app", new Rule(Right.READ, Bytes.utf8("app:")));
+        var app = LoginHttpTest.user("app", new Rule(Permission.READ, Bytes.utf8("app:")));
         server.secure(new SecuritySettings(true, rules, List.of(), List.of(app), List.of()));
         var session = edit("/v1/session", "", "Authorization",
                 LoginHttpTest.basic("app", "app-password"));

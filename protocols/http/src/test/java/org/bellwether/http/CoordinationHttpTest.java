@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.frontend.json.JsonValues;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.Certificates;
@@ -267,9 +267,9 @@ class CoordinationHttpTest {
     void rightsHoldForBothBranches_forLeases_andOnAnOpenWatch() throws Exception {
         var mine = Bytes.utf8("app:");
         var authorities = List.of(Certificates.createAuthority(0));
-        var bob = LoginHttpTest.user("bob", new Rule(Right.WRITE, mine));
+        var bob = LoginHttpTest.user("bob", new Rule(Permission.WRITE, mine));
         server.secure(new SecuritySettings(true, authorities, List.of(), List.of(bob,
-                LoginHttpTest.user("ann", new Rule(Right.READ, mine), new Rule(Right.WRITE, mine))),
+                LoginHttpTest.user("ann", new Rule(Permission.READ, mine), new Rule(Permission.WRITE, mine))),
                 List.of()));
         String[] asAnn = {"Authorization", LoginHttpTest.basic("ann", "ann-password")};
         String[] asBob = {"Authorization", LoginHttpTest.basic("bob", "bob-password")};
@@ -282,7 +282,7 @@ class CoordinationHttpTest {
         var watch = watch("prefix=app:", asAnn);
         assertEquals("ready 0", next(watch));
         server.secure(new SecuritySettings(true, authorities, List.of(),
-                List.of(bob, LoginHttpTest.user("ann", new Rule(Right.WRITE, mine))), List.of()));
+                List.of(bob, LoginHttpTest.user("ann", new Rule(Permission.WRITE, mine))), List.of()));
         server.put("/v1/kv/app:secret", "", asBob);
         assertEquals("refused", next(watch));
         assertFalse(watch.hasNext());

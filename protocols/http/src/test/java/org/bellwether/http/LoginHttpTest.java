@@ -16,7 +16,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Invitation;
 import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.Secrets;
 import org.bellwether.frontend.security.SecuritySettings;
@@ -41,8 +41,8 @@ class LoginHttpTest {
     private static final SecuritySettings SETTINGS = new SecuritySettings(true,
             List.of(Certificates.createAuthority(System.currentTimeMillis())), List.of(),
             List.of(user("admin", Rule.ADMIN),
-                    user("app", rule(Right.READ, "app:"), rule(Right.WRITE, "app:")),
-                    user("short-lived", rule(Right.READ, ""))),
+                    user("app", rule(Permission.READ, "app:"), rule(Permission.WRITE, "app:")),
+                    user("short-lived", rule(Permission.READ, ""))),
             List.of(Invitation.of("once", ONCE, 0, true), Invitation.of("all", LASTING, 0, false),
                     Invitation.of("old", EXPIRED, 1, false)));
 
@@ -60,8 +60,8 @@ class LoginHttpTest {
         return new User(name, true, List.of(PasswordHash.of(digest)), Arrays.asList(rules));
     }
 
-    private static Rule rule(Right right, String prefix) {
-        return new Rule(right, Bytes.utf8(prefix));
+    private static Rule rule(Permission permission, String prefix) {
+        return new Rule(permission, Bytes.utf8(prefix));
     }
 
     @BeforeAll

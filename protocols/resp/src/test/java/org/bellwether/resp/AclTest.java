@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,8 +102,8 @@ class AclTest extends FakeNodeFixture {
 
     @Test
     void listedRulesCanBeGivenBack_andAreNoPassword() throws Exception {
-        var odd = user("odd", rule(Right.READ, "a b*\\x41\n"), rule(Right.WRITE, "[é?"),
-                rule(Right.CHANNEL, "c"), rule(Right.METRICS, ""));
+        var odd = user("odd", rule(Permission.READ, "a b*\\x41\n"), rule(Permission.WRITE, "[é?"),
+                rule(Permission.CHANNEL, "c"), rule(Permission.METRICS, ""));
         node.set(with(ADMIN, odd));
         var rules = listed("odd");
         set("odd reset " + rules);
@@ -128,7 +128,7 @@ class AclTest extends FakeNodeFixture {
 
     private static void assertAllowed(RespClient user, boolean isAllowed, String requests)
             throws IOException {
-        for (var request : CommandRightsTest.split(requests)) {
+        for (var request : CommandPermissionsTest.split(requests)) {
             var reply = String.valueOf(user.say(request));
             assertEquals(isAllowed, !reply.startsWith("-"), request + ": " + reply);
             if (!isAllowed) assertTrue(reply.startsWith("-NOPERM"), request + ": " + reply);
@@ -252,7 +252,7 @@ class AclTest extends FakeNodeFixture {
         for (var protocol : List.of("2", "3")) {
             theirs.say("HELLO " + protocol);
             ours.say("HELLO " + protocol);
-            for (var request : CommandRightsTest.split(requests))
+            for (var request : CommandPermissionsTest.split(requests))
                 assertEquals(theirs.say("ACL " + request), ours.say("ACL " + request), request);
         }
     }
@@ -289,10 +289,10 @@ class AclTest extends FakeNodeFixture {
                 "scan 0", "swapdb 0 1", "sort k", "sort_ro k", "restore k 0 x", "llen k",
                 "sadd k m", "zcard k", "xlen k", "geopos k", "config get x", "acl list", "eval x 0",
                 "fcall_ro f 0", "script load x"));
-        for (var needed : List.of(Set.of(Right.READ), Set.of(Right.WRITE), Set.of(Right.CHANNEL),
-                Set.of(Right.READ, Right.WRITE))) {
-            requests.addAll(CommandRightsTest
-                    .split(Objects.requireNonNull(CommandRightsTest.REQUESTS.get(needed))));
+        for (var needed : List.of(Set.of(Permission.READ), Set.of(Permission.WRITE), Set.of(Permission.CHANNEL),
+                Set.of(Permission.READ, Permission.WRITE))) {
+            requests.addAll(CommandPermissionsTest
+                    .split(Objects.requireNonNull(CommandPermissionsTest.REQUESTS.get(needed))));
         }
         // Redis 7.0 lacks the first seven. `GETEX` without an option only reads here, and `WATCH` needs no category.
         requests.removeIf(each -> each

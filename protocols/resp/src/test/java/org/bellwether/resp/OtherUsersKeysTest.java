@@ -18,7 +18,7 @@ import org.bellwether.api.Step;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.User;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 /// A user learns nothing of the keys outside its prefixes. The fixture's client is an administrator.
 @Timeout(120)
 class OtherUsersKeysTest extends FakeNodeFixture {
-    private static final User ANNE = user("anne", rule(Right.READ, "d:"), rule(Right.READ, "b:"),
-            rule(Right.READ, "b:1"), rule(Right.WRITE, "c:"), rule(Right.CHANNEL, "__key"));
+    private static final User ANNE = user("anne", rule(Permission.READ, "d:"), rule(Permission.READ, "b:"),
+            rule(Permission.READ, "b:1"), rule(Permission.WRITE, "c:"), rule(Permission.CHANNEL, "__key"));
     private static final List<String> OWN = List.of("b:1", "b:2", "b:3", "d:1", "d:2");
 
     private RespClient anne;
@@ -217,7 +217,7 @@ class OtherUsersKeysTest extends FakeNodeFixture {
     }
 
     @Test
-    void subscriptionOfAnEarlierLoginFollowsTheCurrentRights() throws Exception {
+    void subscriptionOfAnEarlierLoginFollowsTheCurrentPermissions() throws Exception {
         anne.say("HELLO 3 AUTH admin pw");
         anne.say("SUBSCRIBE news");
         assertEquals("+OK", anne.say("AUTH anne pw"));

@@ -215,8 +215,8 @@ class ScriptsTest extends FakeNodeFixture {
 
     @Test
     void everyCommandRunsInAScript_orIsRefused() throws Exception {
-        for (var requests : CommandRightsTest.REQUESTS.values()) {
-            for (var request : CommandRightsTest.split(requests)) {
+        for (var requests : CommandPermissionsTest.REQUESTS.values()) {
+            for (var request : CommandPermissionsTest.split(requests)) {
                 var reply = inScript(client, request).toString();
                 assertFalse(reply.contains("the program has failed"), request + ": " + reply);
             }
@@ -415,7 +415,7 @@ class ScriptsTest extends FakeNodeFixture {
     // Users.
 
     @Test
-    void eachCallNeedsTheRightsOfTheUser() throws Exception {
+    void eachCallNeedsThePermissionsOfTheUser() throws Exception {
         node.set(UsersTest.with(ADMIN, ANNE));
         var denied = "-ERR The user executing the script can't ";
         try (var anne = UsersTest.connect(node, "anne");

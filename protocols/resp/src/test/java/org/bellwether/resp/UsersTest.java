@@ -17,8 +17,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.PasswordHash;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.PortPassword;
-import org.bellwether.frontend.security.Right;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
@@ -61,13 +61,13 @@ class UsersTest extends FakeNodeFixture {
         return connected;
     }
 
-    static Rule rule(Right right, String prefix) {
-        return new Rule(right, Bytes.utf8(prefix));
+    static Rule rule(Permission permission, String prefix) {
+        return new Rule(permission, Bytes.utf8(prefix));
     }
 
     static final User ADMIN = user("admin", Rule.ADMIN);
-    static final User ANNE = user("anne", rule(Right.READ, "app:"),
-            rule(Right.WRITE, "app:"), rule(Right.CHANNEL, "news:"));
+    static final User ANNE = user("anne", rule(Permission.READ, "app:"),
+            rule(Permission.WRITE, "app:"), rule(Permission.CHANNEL, "news:"));
 
     static SecuritySettings with(User... users) {
         var settings = NO_USERS;
@@ -117,7 +117,7 @@ class UsersTest extends FakeNodeFixture {
     }
 
     @Test
-    void keysOutsideTheRightsAreRefused() throws Exception {
+    void keysOutsideThePermissionsAreRefused() throws Exception {
         try (var anne = connect("anne"); var admin = connect("admin")) {
             assertEquals("+OK", admin.say("MSET app:k v other x"));
             assertEquals("v", anne.say("GET app:k"));
@@ -144,7 +144,7 @@ class UsersTest extends FakeNodeFixture {
             assertEquals("+OK", anne.say("MULTI"));
             assertEquals("+QUEUED", anne.say("SET app:k v"));
             assertEquals("+QUEUED", anne.say("SET app:2 v"));
-            node.set(with(ADMIN, user("anne", rule(Right.WRITE, "app:k"))));
+            node.set(with(ADMIN, user("anne", rule(Permission.WRITE, "app:k"))));
             var replies = (List<?>) anne.say("EXEC");
             assertEquals("+OK", replies.getFirst());
             assertEquals("-NOPERM ACLs rules changed between the moment the transaction was"
@@ -158,7 +158,7 @@ class UsersTest extends FakeNodeFixture {
     void transactionFailsIfAWatchedKeyIsNotReadableAnyMore() throws Exception {
         try (var anne = connect("anne")) {
             assertEquals("+OK", anne.say("WATCH app:watched"));
-            node.set(with(ADMIN, user("anne", rule(Right.WRITE, "app:"))));
+            node.set(with(ADMIN, user("anne", rule(Permission.WRITE, "app:"))));
             anne.say("MULTI");
             anne.say("SET app:k v");
             assertEquals("-NOPERM this user may not read this key", anne.say("EXEC"));
@@ -201,7 +201,7 @@ class UsersTest extends FakeNodeFixture {
                 assertEquals(0L, each.say("PUBLISH other m"));
                 assertTrue(each.say("ACL LIST").toString().startsWith("-NOPERM"));
             }
-            var limited = user("default", rule(Right.READ, "app:"));
+            var limited = user("default", rule(Permission.READ, "app:"));
             port.set(with(ADMIN, limited));
             assertEquals(NO_KEY, early.say("GET other"));
             assertEquals("null", early.say("GET app:k"));

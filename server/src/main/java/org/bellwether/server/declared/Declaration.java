@@ -71,7 +71,7 @@ public record Declaration(@Nullable Integer voters, Map<Setting, String> setting
             var item = itemOf(each.user()) + " ";
             lines.add(item + each.user().enabled());
             for (var rule : each.user().rules())
-                lines.add(item + rule.right().name() + " " + rule.prefix().toUtf8());
+                lines.add(item + rule.permission().name() + " " + rule.prefix().toUtf8());
         }
         return PasswordHash.digest(String.join("\n", lines).getBytes(UTF_8));
     }

@@ -32,8 +32,8 @@ import org.bellwether.storage.MemoryStorage;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Checks what definitions say about keys against what the calls of the recorded log do. Rights
-/// depend on that.
+/// Checks what definitions say about keys against what the calls of the recorded log do.
+/// Permissions depend on that.
 class RecordedKeysTest {
     private static Recording recording;
 

@@ -18,9 +18,9 @@ import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 
-/// A request, taken apart: the commands and reads in it, each with its database and its keys. Rights,
-/// queues, estimates of work and read-ahead all use this, so none of them knows how transactions,
-/// batches and databases wrap each other.
+/// A request, taken apart: the commands and reads in it, each with its database and its keys.
+/// Permissions, queues, estimates of work and read-ahead all use this, so none of them knows how
+/// transactions, batches and databases wrap each other.
 ///
 /// @param parts in their order; watched keys come first, as [Read.Unchanged]
 public record RequestDescription(StoreRequest request, List<RequestPart> parts) {

@@ -94,7 +94,8 @@ public record RequestPart(int database, StoreRequest request) {
         return uses;
     }
 
-    /// As for a [Condition], the right to write a key suffices to make that depend on its revision.
+    /// As for a [Condition], permission to write a key suffices to make that depend on its
+    /// revision.
     private static boolean isWritten(KeyRange range, Txn txn) {
         return txn.then().size() == 1 && txn.then().getFirst() instanceof Txn.Put put
                 && range.equals(KeyRange.of(put.key()));

@@ -14,7 +14,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.archive.backups.BackupSchedule;
 import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.User;
 import org.bellwether.server.declared.Declaration;
@@ -52,8 +52,8 @@ class ClusterFileTest {
                 password-file = secret
                 """.replace("\n", "\r\n"));
         var digests = List.of(PasswordHash.digest("a long enough password".getBytes(UTF_8)));
-        var app = new User("app", false, List.of(), List.of(new Rule(Right.READ, Bytes.EMPTY),
-                new Rule(Right.WRITE, Bytes.utf8("a #b"))));
+        var app = new User("app", false, List.of(), List.of(new Rule(Permission.READ, Bytes.EMPTY),
+                new Rule(Permission.WRITE, Bytes.utf8("a #b"))));
         var admin = new User("admin", true, List.of(), List.of(Rule.ADMIN));
         assertEquals(new Declaration(5, Map.of(Setting.MAXMEMORY, "1024"),
                 BackupSchedule

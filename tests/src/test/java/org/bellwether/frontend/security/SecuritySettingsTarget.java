@@ -21,8 +21,8 @@ public final class SecuritySettingsTarget implements FuzzTarget {
                 .withNames(List.of("lb.example", "10.0.0.1"))
                 .withUser(new User("admin", true, List.of(password, password), List.of(Rule.ADMIN)))
                 .withUser(new User("app", false, List.of(),
-                        List.of(new Rule(Right.READ, Bytes.utf8("app:")),
-                                new Rule(Right.METRICS, Bytes.EMPTY))))
+                        List.of(new Rule(Permission.READ, Bytes.utf8("app:")),
+                                new Rule(Permission.METRICS, Bytes.EMPTY))))
                 .withInvitations(List.of(Invitation.of("i1", "secret", 5, true)));
         return List.of(least.encode().array(), most.encode().array());
     }

@@ -238,22 +238,22 @@ class ArchitectureTest {
             respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J),
             respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
                     "resp.protocol", "frontend.security", "fields"),
-            respPart("resp.rights").uses("resp.statistics", "resp.pubsub",
+            respPart("resp.permissions").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
             respPart("resp.connection").uses("memory")
                     .uses("request", "fields")
                     .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
-                    .uses("resp.rights", "resp.pubsub", "resp.protocol",
+                    .uses("resp.permissions", "resp.pubsub", "resp.protocol",
                             "frontend.connections", "frontend.security")
                     .outside(SLF4J, NETTY),
-            respPart("resp.table").uses("resp.connection", "resp.rights",
+            respPart("resp.table").uses("resp.connection", "resp.permissions",
                     "redis"),
             respPart("resp.cluster").uses("resp.nodes", "redis.key", "resp.table",
                     "resp.connection",
-                    "resp.rights", "resp.pubsub", "resp.protocol"),
+                    "resp.permissions", "resp.pubsub", "resp.protocol"),
             respPart("resp.scripts").uses("memory").uses("resp.statistics")
-                    .uses("resp.table", "resp.connection", "resp.rights",
+                    .uses("resp.table", "resp.connection", "resp.permissions",
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
@@ -261,7 +261,7 @@ class ArchitectureTest {
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
                     .uses("resp.scripts", "resp.cluster", "resp.table",
-                            "resp.connection", "resp.rights", "resp.pubsub",
+                            "resp.connection", "resp.permissions", "resp.pubsub",
                             "resp.protocol", "frontend.connections", "frontend.security",
                             "redis.key", "redis.dump", "archive.exporting")
                     .outside(NETTY),

@@ -48,7 +48,7 @@ class SecureEtcdTest {
     }
 
     @Test
-    void passwordsCertificatesAndRights() throws Exception {
+    void passwordsCertificatesAndPermissions() throws Exception {
         assumeTrue(Terminal.has("etcdctl") && Terminal.has("openssl"),
                 "etcdctl or openssl is not installed");
         var newKey = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes ";

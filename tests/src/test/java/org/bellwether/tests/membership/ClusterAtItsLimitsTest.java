@@ -21,7 +21,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
@@ -103,7 +103,7 @@ class ClusterAtItsLimitsTest {
         var initial = requireNonNull(SecuritySettings.of(InitialSecurity
                 .create(null, PASSWORD, true, System.currentTimeMillis()).withoutInvitation()));
         var users = new ArrayList<>(initial.users());
-        var rules = List.of(new Rule(Right.READ, Bytes.utf8("p".repeat(437))));
+        var rules = List.of(new Rule(Permission.READ, Bytes.utf8("p".repeat(437))));
         for (int user = 2; user < SecuritySettings.USERS_MAX; user++)
             users.add(new User(name(user), true, List.of(), rules));
         write(client, new Command.SetSecurity(SecurityRecord.NONE.next(

@@ -186,7 +186,7 @@ class SecureClientsTest {
 
     @Test
     @Order(2)
-    void curlHasTheRightsThatAclHasGiven() throws Exception {
+    void curlHasThePermissionsThatAclHasGiven() throws Exception {
         assumeTrue(isInstalled("curl"), "curl is not on the PATH");
         assertEquals("1 200", curl(follower(), "app:listed"));
         assertTrue(curl(follower(), "other").endsWith(" 403"));

@@ -56,7 +56,7 @@ final class ConfigurationSurface {
 
     private static List<String> permissions(Path dir, String user, String line) throws Exception {
         return parse(dir, "[user " + user + "]\npassword-file = true\n" + line).users().getFirst()
-                .user().rules().stream().map(rule -> rule.right().name()).sorted().toList();
+                .user().rules().stream().map(rule -> rule.permission().name()).sorted().toList();
     }
 
     private static Class<?> parser() throws ClassNotFoundException {

@@ -55,13 +55,13 @@ class DropInTest {
         serve(0, "--new", "--drop-in", "--ca-key-file", dir.resolve("ca.key"),
                 "--admin-password-file", password, "--resp-password-file", password)
                 .awaitLine("serving");
-        expectApplicationRights(logIn("default"));
+        expectApplicationPermissions(logIn("default"));
 
         Typed.run(Exit.OK, "user", "add", "app", "--prefix=", "--new-password-file=" + password,
                 "--node=https://" + http(0), "--ca=" + dir.resolve("ca.pem"), "--user=admin",
                 "--password-file=" + password, "--timeout=60s");
         var app = logIn("app");
-        expectApplicationRights(app);
+        expectApplicationPermissions(app);
 
         var admin = logIn("admin");
         for (var rules : List.of("~shop:* +@all -@admin", "%R~* +@all -@admin",
@@ -86,7 +86,7 @@ class DropInTest {
         assertRefused("only an administrator", () -> tuner.configSet("allow-flushdb", "yes"));
     }
 
-    private static void expectApplicationRights(Jedis app) {
+    private static void expectApplicationPermissions(Jedis app) {
         assertEquals("yes yes yes", presets(app));
         app.set("job", "1");
         app.select(1);

@@ -1,5 +1,9 @@
 package org.bellwether.etcd.admin;
 
+import static org.bellwether.etcd.proto.Permission.Kind.READ;
+import static org.bellwether.etcd.proto.Permission.Kind.READWRITE;
+import static org.bellwether.etcd.proto.Permission.Kind.WRITE;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Predicate;
@@ -9,7 +13,6 @@ import org.bellwether.api.KeyRange;
 import org.bellwether.etcd.proto.GrantPermissionRequest;
 import org.bellwether.etcd.proto.GrantRoleRequest;
 import org.bellwether.etcd.proto.NoFields;
-import org.bellwether.etcd.proto.Permission;
 import org.bellwether.etcd.proto.RevokeRoleRequest;
 import org.bellwether.etcd.proto.RoleListResponse;
 import org.bellwether.etcd.proto.RoleRequest;
@@ -20,12 +23,13 @@ import org.bellwether.etcd.rpc.RpcError;
 import org.bellwether.etcd.rpc.RpcRoutes;
 import org.bellwether.etcd.store.EtcdNode;
 import org.bellwether.etcd.store.EtcdTerms;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.User;
 
-/// The calls of etcd's service Auth about roles. The cluster gives rights to users, and has no roles. So
-/// each user has a role of the same name, which shows its rights; administrators have the role `root` too.
+/// The calls of etcd's service Auth about roles. The cluster gives permissions to users, and has no
+/// roles. So each user has a role of the same name, which shows its permissions; administrators
+/// have the role `root` too.
 record RoleService(EtcdNode node, AuthService users) {
     private static final String ROOT = "root";
 
@@ -78,7 +82,7 @@ record RoleService(EtcdNode node, AuthService users) {
     }
 
     private static boolean isAboutKeys(Rule rule) {
-        return rule.right() == Right.READ || rule.right() == Right.WRITE;
+        return rule.permission() == Permission.READ || rule.permission() == Permission.WRITE;
     }
 
     private static User withRules(User user, Predicate<Rule> removed, List<Rule> added) {
@@ -92,16 +96,16 @@ record RoleService(EtcdNode node, AuthService users) {
     }
 
     private void grant(Rpc rpc, GrantPermissionRequest request) {
-        var permission = request.getPerm();
-        var prefix = prefixOf(permission.getKey(), permission.getRangeEnd());
-        var rights = switch (permission.getPermType()) {
-            case READ -> List.of(Right.READ);
-            case WRITE -> List.of(Right.WRITE);
-            case READWRITE -> List.of(Right.READ, Right.WRITE);
+        var granted = request.getPerm();
+        var prefix = prefixOf(granted.getKey(), granted.getRangeEnd());
+        var permissions = switch (granted.getPermType()) {
+            case READ -> List.of(Permission.READ);
+            case WRITE -> List.of(Permission.WRITE);
+            case READWRITE -> List.of(Permission.READ, Permission.WRITE);
             case UNRECOGNIZED -> throw RpcError.Code.INVALID_ARGUMENT.error("unknown permission");
         };
         users.changeUser(rpc, request.getName(), user -> withRules(user, rulesFor(prefix),
-                rights.stream().map(right -> new Rule(right, prefix)).toList()));
+                permissions.stream().map(permission -> new Rule(permission, prefix)).toList()));
     }
 
     private void revoke(Rpc rpc, RoleRequest request) {
@@ -146,7 +150,7 @@ record RoleService(EtcdNode node, AuthService users) {
 
     private void describe(Rpc rpc, RoleRequest request) {
         var rules = request.getRole().equals(ROOT)
-                ? List.of(new Rule(Right.READ, Bytes.EMPTY), new Rule(Right.WRITE, Bytes.EMPTY))
+                ? List.of(new Rule(Permission.READ, Bytes.EMPTY), new Rule(Permission.WRITE, Bytes.EMPTY))
                 : visibleUser(rpc, request.getRole()).rules();
         var response = RoleResponse.newBuilder().setHeader(node.header());
         rules.stream().filter(RoleService::isAboutKeys).map(Rule::prefix).distinct().sorted()
@@ -156,10 +160,10 @@ record RoleService(EtcdNode node, AuthService users) {
         rpc.answer(response.build());
     }
 
-    private static Permission.Kind kindOf(Bytes prefix, List<Rule> rules) {
-        if (!rules.contains(new Rule(Right.WRITE, prefix))) return Permission.Kind.READ;
-        return rules.contains(new Rule(Right.READ, prefix))
-                ? Permission.Kind.READWRITE
-                : Permission.Kind.WRITE;
+    private static org.bellwether.etcd.proto.Permission.Kind kindOf(Bytes prefix, List<Rule> rules) {
+        if (!rules.contains(new Rule(Permission.WRITE, prefix))) return READ;
+        return rules.contains(new Rule(Permission.READ, prefix))
+                ? READWRITE
+                : WRITE;
     }
 }

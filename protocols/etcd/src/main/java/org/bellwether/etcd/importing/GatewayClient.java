@@ -84,7 +84,8 @@ public final class GatewayClient {
             try {
                 return post(path, request);
             } catch (Declined refused) {
-                // Without a token, a gateway that asks for certificates acts with the rights of its own.
+                // Without a token, a gateway that asks for certificates acts with the permissions
+                // of its own.
                 boolean needsLogin = refused.is(RpcError.Known.NO_USER)
                         || refused.is(RpcError.Known.INVALID_TOKEN)
                         || refused.is(RpcError.Known.PERMISSION_DENIED) && token.isEmpty();

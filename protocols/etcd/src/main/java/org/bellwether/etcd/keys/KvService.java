@@ -28,7 +28,7 @@ import org.bellwether.etcd.rpc.RpcRoutes;
 import org.bellwether.etcd.store.EtcdNode;
 import org.bellwether.etcd.store.EtcdTerms;
 import org.bellwether.frontend.connections.RequestStatistics;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 
 /// etcd's service KV.
 public final class KvService {
@@ -136,9 +136,9 @@ public final class KvService {
         return parts;
     }
 
-    /// It concerns the watches of all users, so it needs the right to write all keys.
+    /// It concerns the watches of all users, so it needs permission to write all keys.
     private void compact(Rpc rpc, RevisionRequest request) {
-        if (!rpc.store().access().allowsAll(Right.WRITE, Bytes.EMPTY))
+        if (!rpc.store().access().allowsAll(Permission.WRITE, Bytes.EMPTY))
             throw RpcError.Known.PERMISSION_DENIED.error();
         node.whenCaughtUp(rpc, now -> {
             long before = node.compacted();

@@ -24,7 +24,7 @@ import org.bellwether.etcd.store.EtcdNode;
 import org.bellwether.etcd.store.EtcdTerms;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.RequestStatistics;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 
 /// etcd's service Lease. It counts in seconds.
 public final class LeaseService {
@@ -103,7 +103,7 @@ public final class LeaseService {
                 response.setTTL(lease.leftMillis() / 1_000)
                         .setGrantedTTL(lease.ttlMillis() / 1_000);
                 for (var key : request.getKeys() ? lease.keys() : List.<Bytes>of()) {
-                    if (store.access().allows(Right.READ, key))
+                    if (store.access().allows(Permission.READ, key))
                         response.addKeys(EtcdTerms.stringOf(key));
                 }
             }

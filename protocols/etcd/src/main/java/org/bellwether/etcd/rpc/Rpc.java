@@ -199,7 +199,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
         client.evict(client.recount());
     }
 
-    /// Performs a write that the client has the right for, within the limits for all clients.
+    /// Performs a write for which the client has permission, within the limits for all clients.
     public final void perform(Command command, Duration timeout, Consumer<Outcome> done) {
         var call = cancellable(guarded(done));
         store().whenAllowed(command, timeout, guarded(left -> client.write(command, left, call)),

@@ -43,7 +43,7 @@ public final class EtcdNode {
         this.security = security;
     }
 
-    /// Returns the store with all rights.
+    /// Returns the store with all permissions.
     public KeyValueStore store() {
         return store;
     }
@@ -107,7 +107,7 @@ public final class EtcdNode {
 
     /// Begins the history of some keys, because a client of etcd may ask for any revision that it is told.
     ///
-    /// @param request is refused first if the client lacks the right
+    /// @param request is refused first if the client lacks the permission
     public void withHistory(Rpc rpc, StoreRequest request, KeyRange keys, Runnable then) {
         withHistories(rpc, request, List.of(keys).iterator(), then);
     }

@@ -50,7 +50,7 @@ public final class EtcdTerms {
     /// @param end empty for one key
     public static KeyRange rangeOf(ByteString key, ByteString end) {
         if (end.isEmpty()) return KeyRange.of(keyOf(key));
-        // No key is empty, and a right for all keys has the empty prefix.
+        // No key is empty, and a permission for all keys has the empty prefix.
         var from = key.equals(NO_END) ? Bytes.EMPTY : keyOf(key);
         return new KeyRange(from, end.equals(NO_END) ? null : bytesOf(end));
     }

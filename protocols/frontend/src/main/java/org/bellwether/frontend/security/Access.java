@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Access {
     /// Allows everything: for the clients of a cluster without security settings.
     public static final Access EVERYTHING = new Access(List.of(Rule.ADMIN));
-    /// Allows nothing but requests that need no right.
+    /// Allows nothing but requests that need no permission.
     public static final Access NOTHING = new Access(List.of());
 
     private final List<Rule> rules;
@@ -46,8 +46,9 @@ public final class Access {
                         EnumSet.allOf(CommandKind.class), acl.globs(), acl.commandRules()), true);
     }
 
-    /// Returns the rights of a Redis client. If the user has [rules for single commands][#commandRules],
-    /// those must be checked first, and only the patterns are checked here.
+    /// Returns the permissions of a Redis client. If the user has
+    /// [rules for single commands][#commandRules], those must be checked first, and only the
+    /// patterns are checked here.
     public Access ofRedis() {
         return ofRedis;
     }
@@ -76,56 +77,58 @@ public final class Access {
         return rules.equals(other.rules) && acl.equals(other.acl);
     }
 
-    /// Whether the client has this right for one key or channel. The empty name stands for all.
-    public boolean allows(Right right, Bytes name) {
-        return allowsAll(right, name) || !acl.globs().isEmpty() && allows(AclRules.kind(right))
-                && acl.matches(right, name);
+    /// Whether the client has this permission for one key or channel. The empty name stands for
+    /// all.
+    public boolean allows(Permission permission, Bytes name) {
+        return allowsAll(permission, name) || !acl.globs().isEmpty() && allows(AclRules.kind(permission))
+                && acl.matches(permission, name);
     }
 
     /// Whether this is one of the user's patterns of channels, letter by letter.
     public boolean hasChannelPattern(Bytes pattern) {
         return acl.globs().stream()
-                .anyMatch(glob -> glob.right() == Right.CHANNEL && glob.text().equals(pattern));
+                .anyMatch(glob -> glob.permission() == Permission.CHANNEL && glob.text().equals(pattern));
     }
 
-    /// Whether the client has this right for every name that starts with `name`.
-    public boolean allowsAll(Right right, Bytes name) {
+    /// Whether the client has this permission for every name that starts with `name`.
+    public boolean allowsAll(Permission permission, Bytes name) {
         // `ACL SETUSER` can make an administrator without channels.
-        if (right == Right.CHANNEL) return allows(CommandKind.PUBSUB) && acl.covers(right, name);
+        if (permission == Permission.CHANNEL) return allows(CommandKind.PUBSUB) && acl.covers(permission, name);
         if (isAdmin) return true;
         for (var rule : rules)
-            if (rule.covers(right, name)) return true;
+            if (rule.covers(permission, name)) return true;
         return false;
     }
 
     /// Whether there is a key that the client may write.
     public boolean mayWriteAnyKey() {
-        return isAdmin || rules.stream().anyMatch(rule -> rule.right() == Right.WRITE)
-                || globsFor(Right.WRITE).findAny().isPresent();
+        return isAdmin || rules.stream().anyMatch(rule -> rule.permission() == Permission.WRITE)
+                || globsFor(Permission.WRITE).findAny().isPresent();
     }
 
-    /// Whether a key pattern of the user gives this right, whatever commands the user may run.
-    public boolean hasPattern(Right right, Bytes key) {
-        return isAdmin || acl.matches(right, key);
+    /// Whether a key pattern of the user gives this permission, whatever commands the user may run.
+    public boolean hasPattern(Permission permission, Bytes key) {
+        return isAdmin || acl.matches(permission, key);
     }
 
-    /// Whether the client may run Redis commands of this kind, on the keys and channels for which it has the right.
+    /// Whether the client may run Redis commands of this kind, on the keys and channels for which
+    /// it has the permission.
     public boolean allows(CommandKind kind) {
         return acl.commands().contains(kind);
     }
 
-    private Stream<GlobRule> globsFor(Right right) {
+    private Stream<GlobRule> globsFor(Permission permission) {
         return acl.globs().stream()
-                .filter(glob -> glob.right() == right && allows(AclRules.kind(right)));
+                .filter(glob -> glob.permission() == permission && allows(AclRules.kind(permission)));
     }
 
     /// Returns prefixes within which all keys lie that start with `within` and that the client may read.
     /// They are sorted, and none starts with another. A pattern may exclude some of their keys.
     public List<Bytes> readablePrefixes(Bytes within) {
-        if (allowsAll(Right.READ, within)) return List.of(within);
+        if (allowsAll(Permission.READ, within)) return List.of(within);
         var sorted = Stream.concat(
-                rules.stream().filter(rule -> rule.right() == Right.READ).map(Rule::prefix),
-                globsFor(Right.READ).map(GlobRule::prefix))
+                rules.stream().filter(rule -> rule.permission() == Permission.READ).map(Rule::prefix),
+                globsFor(Permission.READ).map(GlobRule::prefix))
                 .map(prefix -> within.startsWith(prefix) ? within : prefix)
                 .filter(prefix -> prefix.startsWith(within)).sorted().toList();
         var prefixes = new ArrayList<Bytes>();
@@ -134,10 +137,10 @@ public final class Access {
         return prefixes;
     }
 
-    /// Returns the prefixes for all of whose keys the client has a right, sorted.
-    public List<Bytes> prefixesWith(Right right) {
-        if (allowsAll(right, Bytes.EMPTY)) return List.of(Bytes.EMPTY);
-        return rules.stream().filter(rule -> rule.right() == right).map(Rule::prefix).distinct()
+    /// Returns the prefixes for all of whose keys the client has a permission, sorted.
+    public List<Bytes> prefixesWith(Permission permission) {
+        if (allowsAll(permission, Bytes.EMPTY)) return List.of(Bytes.EMPTY);
+        return rules.stream().filter(rule -> rule.permission() == permission).map(Rule::prefix).distinct()
                 .sorted()
                 .toList();
     }
@@ -167,7 +170,7 @@ public final class Access {
                     ? forbidden("use leases")
                     : null;
         for (var use : part.rangeUses()) {
-            var refusal = check(use.writes() ? Right.WRITE : Right.READ, use.range());
+            var refusal = check(use.writes() ? Permission.WRITE : Permission.READ, use.range());
             if (refusal != null) return refusal;
         }
         if (request instanceof Upload) return forbidden("store pieces of values");
@@ -178,39 +181,40 @@ public final class Access {
         var use = part.keyUse();
         var refusal = switch (use.reach()) {
             case NAMED_KEYS -> null;
-            case READS_ANY -> check(Right.READ, Bytes.EMPTY, isCall);
-            case WRITES_ANY -> check(Right.WRITE, Bytes.EMPTY, isCall);
+            case READS_ANY -> check(Permission.READ, Bytes.EMPTY, isCall);
+            case WRITES_ANY -> check(Permission.WRITE, Bytes.EMPTY, isCall);
             case DELETES_ALL -> allows(CommandKind.FLUSHALL) || allows(CommandKind.FLUSHDB)
-                    ? check(Right.WRITE, Bytes.EMPTY)
+                    ? check(Permission.WRITE, Bytes.EMPTY)
                     : forbidden("delete all keys");
         };
         // As in Redis, `~app:* +@write` allows writes that show the value, such as `INCR`.
         for (var key : use.read()) {
             if (refusal == null)
-                refusal = check(Right.READ, key, isCall || request instanceof Command);
+                refusal = check(Permission.READ, key, isCall || request instanceof Command);
         }
         for (var key : use.written()) {
-            if (refusal == null) refusal = check(Right.WRITE, key, isCall);
+            if (refusal == null) refusal = check(Permission.WRITE, key, isCall);
         }
         return refusal;
     }
 
-    /// @param patternSuffices whether a key pattern gives the right, whatever commands the user may run
-    private Refusal.@Nullable Forbidden check(Right right, Bytes key, boolean patternSuffices) {
-        return patternSuffices && acl.matches(right, key) ? null : check(right, key);
+    /// @param patternSuffices whether a key pattern gives the permission, whatever commands the
+    ///                        user may run
+    private Refusal.@Nullable Forbidden check(Permission permission, Bytes key, boolean patternSuffices) {
+        return patternSuffices && acl.matches(permission, key) ? null : check(permission, key);
     }
 
-    private Refusal.@Nullable Forbidden check(Right right, KeyRange range) {
-        if (range.isOneKey()) return check(right, range.from());
-        if (right == Right.READ) return checkListing(range.prefix());
-        return allowsAll(right, range.prefix()) ? null : forbidden("change all keys of this range");
+    private Refusal.@Nullable Forbidden check(Permission permission, KeyRange range) {
+        if (range.isOneKey()) return check(permission, range.from());
+        if (permission == Permission.READ) return checkListing(range.prefix());
+        return allowsAll(permission, range.prefix()) ? null : forbidden("change all keys of this range");
     }
 
     /// Returns null if the client may read all these keys.
     public Refusal.@Nullable Forbidden checkEach(List<Bytes> keys) {
         if (isAdmin) return null;
         for (var key : keys) {
-            var refusal = check(Right.READ, key);
+            var refusal = check(Permission.READ, key);
             if (refusal != null) return refusal;
         }
         return null;
@@ -218,8 +222,8 @@ public final class Access {
 
     /// Returns null if the client may list the keys with this prefix.
     public Refusal.@Nullable Forbidden checkListing(Bytes prefix) {
-        if (allowsAll(Right.READ, prefix)) return null;
-        var own = rules.stream().filter(rule -> rule.right() == Right.READ)
+        if (allowsAll(Permission.READ, prefix)) return null;
+        var own = rules.stream().filter(rule -> rule.permission() == Permission.READ)
                 .map(rule -> "\"" + rule.prefix() + "\"").toList();
         return own.isEmpty()
                 ? forbidden("list keys")
@@ -227,10 +231,10 @@ public final class Access {
                         + String.join(" or ", own));
     }
 
-    /// Returns null if the client [has][#allows(Right, Bytes)] this right.
-    public Refusal.@Nullable Forbidden check(Right right, Bytes name) {
-        if (allows(right, name)) return null;
-        return forbidden(switch (right) {
+    /// Returns null if the client [has][#allows(Permission, Bytes)] this permission.
+    public Refusal.@Nullable Forbidden check(Permission permission, Bytes name) {
+        if (allows(permission, name)) return null;
+        return forbidden(switch (permission) {
             case READ -> name.length() == 0 ? "read all keys" : "read this key";
             case WRITE -> name.length() == 0 ? "change all keys" : "change this key";
             case CHANNEL -> "use this channel";

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 
-/// The rights of a user as Redis describes them: key and channel patterns, and apart from them the allowed commands. A right
-/// needs both. Each half is kept while the other is missing, because `ACL SETUSER` can give them in separate calls.
+/// The permissions of a user as Redis describes them: key and channel patterns, and apart from them
+/// the allowed commands. A permission needs both. Each half is kept while the other is missing,
+/// because `ACL SETUSER` can give them in separate calls.
 ///
 /// @param patterns     rules with a prefix
 /// @param commands     the kinds of which all commands are allowed. They decide for HTTP
@@ -19,8 +20,8 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
     /// The rules of a new user.
     public static final AclRules NONE = new AclRules(List.of(), Set.of());
     /// The patterns `~*` and `&*`.
-    static final List<Rule> ALL_PATTERNS = List.of(new Rule(Right.READ, Bytes.EMPTY),
-            new Rule(Right.WRITE, Bytes.EMPTY), new Rule(Right.CHANNEL, Bytes.EMPTY));
+    static final List<Rule> ALL_PATTERNS = List.of(new Rule(Permission.READ, Bytes.EMPTY),
+            new Rule(Permission.WRITE, Bytes.EMPTY), new Rule(Permission.CHANNEL, Bytes.EMPTY));
     /// An administrator can read and replace all data, so the user must be allowed that anyway.
     private static final Set<CommandKind> OF_ADMIN = Set.copyOf(EnumSet.complementOf(EnumSet.of(
             CommandKind.PUBSUB, CommandKind.SCRIPTING, CommandKind.INFO, CommandKind.METRICS)));
@@ -32,7 +33,7 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
         var copy = EnumSet.noneOf(CommandKind.class);
         copy.addAll(commands);
         commands = Collections.unmodifiableSet(copy);
-        if (!patterns.stream().allMatch(rule -> rule.right().hasPrefix()))
+        if (!patterns.stream().allMatch(rule -> rule.permission().hasPrefix()))
             throw new IllegalArgumentException("a pattern needs a permission with a prefix");
     }
 
@@ -45,54 +46,56 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
         return !globs.isEmpty() || !commandRules.isEmpty();
     }
 
-    /// Whether a pattern of either form gives the right for this name, whatever commands are allowed.
-    boolean matches(Right right, Bytes name) {
-        if (covers(right, name)) return true;
+    /// Whether a pattern of either form gives the permission for this name, whatever commands are
+    /// allowed.
+    boolean matches(Permission permission, Bytes name) {
+        if (covers(permission, name)) return true;
         for (var glob : globs)
-            if (glob.matches(right, name)) return true;
+            if (glob.matches(permission, name)) return true;
         return false;
     }
 
-    /// Describes rights that were not given by `ACL SETUSER`.
+    /// Describes permissions that were not given by `ACL SETUSER`.
     public static AclRules of(List<Rule> rules) {
         var commands = EnumSet.allOf(CommandKind.class);
-        if (rules.stream().noneMatch(rule -> rule.right() == Right.METRICS))
+        if (rules.stream().noneMatch(rule -> rule.permission() == Permission.METRICS))
             commands.remove(CommandKind.METRICS);
         if (rules.contains(Rule.ADMIN)) return new AclRules(ALL_PATTERNS, commands);
         commands.remove(CommandKind.ADMIN);
-        return new AclRules(rules.stream().filter(rule -> rule.right().hasPrefix()).toList(),
+        return new AclRules(rules.stream().filter(rule -> rule.permission().hasPrefix()).toList(),
                 commands);
     }
 
     /// Whether these rules make an administrator.
     public boolean isAdmin() {
-        return commands.containsAll(OF_ADMIN) && covers(Right.READ, Bytes.EMPTY)
-                && covers(Right.WRITE, Bytes.EMPTY);
+        return commands.containsAll(OF_ADMIN) && covers(Permission.READ, Bytes.EMPTY)
+                && covers(Permission.WRITE, Bytes.EMPTY);
     }
 
-    /// Whether a pattern gives the right for every name that starts with `name`, whatever commands are allowed.
-    public boolean covers(Right right, Bytes name) {
+    /// Whether a pattern gives the permission for every name that starts with `name`, whatever
+    /// commands are allowed.
+    public boolean covers(Permission permission, Bytes name) {
         for (var pattern : patterns)
-            if (pattern.covers(right, name)) return true;
+            if (pattern.covers(permission, name)) return true;
         return false;
     }
 
-    /// Returns the rights that follow from patterns and commands together.
-    List<Rule> rights() {
-        var rights = new ArrayList<Rule>();
+    /// Returns the permissions that follow from patterns and commands together.
+    List<Rule> permissions() {
+        var permissions = new ArrayList<Rule>();
         if (isAdmin()) {
-            rights.add(Rule.ADMIN);
+            permissions.add(Rule.ADMIN);
         } else {
-            patterns.stream().filter(pattern -> commands.contains(kind(pattern.right())))
-                    .forEach(rights::add);
+            patterns.stream().filter(pattern -> commands.contains(kind(pattern.permission())))
+                    .forEach(permissions::add);
         }
         if (commands.contains(CommandKind.METRICS))
-            rights.add(new Rule(Right.METRICS, Bytes.EMPTY));
-        return rights;
+            permissions.add(new Rule(Permission.METRICS, Bytes.EMPTY));
+        return permissions;
     }
 
-    static CommandKind kind(Right right) {
-        return switch (right) {
+    static CommandKind kind(Permission permission) {
+        return switch (permission) {
             case READ -> CommandKind.READ;
             case WRITE -> CommandKind.WRITE;
             case CHANNEL -> CommandKind.PUBSUB;

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the rights of a user as rules of `ACL SETUSER`, and has the words that this command takes. Each char of a text stands
-/// for one byte.
+/// Writes the permissions of a user as rules of `ACL SETUSER`, and has the words that this command
+/// takes. Each char of a text stands for one byte.
 public final class AclText {
     /// The categories and commands that can be allowed and forbidden, without `+` or `-`.
     public static final Map<String, Set<CommandKind>> COMMANDS = allWords();
@@ -174,29 +174,29 @@ public final class AclText {
     }
 
     public static String keys(AclRules acl) {
-        if (acl.covers(Right.READ, Bytes.EMPTY) && acl.covers(Right.WRITE, Bytes.EMPTY))
+        if (acl.covers(Permission.READ, Bytes.EMPTY) && acl.covers(Permission.WRITE, Bytes.EMPTY))
             return "~*";
-        var reading = patterns(acl, Right.READ).toList();
-        var writing = patterns(acl, Right.WRITE).toList();
-        return patterns(acl, Right.READ, Right.WRITE).map(pattern -> (!writing.contains(pattern)
+        var reading = patterns(acl, Permission.READ).toList();
+        var writing = patterns(acl, Permission.WRITE).toList();
+        return patterns(acl, Permission.READ, Permission.WRITE).map(pattern -> (!writing.contains(pattern)
                 ? "%R~"
                 : reading.contains(pattern) ? "~" : "%W~") + pattern)
                 .collect(Collectors.joining(" "));
     }
 
-    private static Stream<String> patterns(AclRules acl, Right... rights) {
-        var wanted = List.of(rights);
+    private static Stream<String> patterns(AclRules acl, Permission... permissions) {
+        var wanted = List.of(permissions);
         return Stream.concat(
-                acl.patterns().stream().filter(rule -> wanted.contains(rule.right()))
+                acl.patterns().stream().filter(rule -> wanted.contains(rule.permission()))
                         .map(rule -> pattern(rule.prefix())),
-                acl.globs().stream().filter(glob -> wanted.contains(glob.right()))
+                acl.globs().stream().filter(glob -> wanted.contains(glob.permission()))
                         .map(glob -> new String(glob.text().array(), ISO_8859_1)))
                 .distinct();
     }
 
     public static String channels(AclRules acl) {
-        if (acl.covers(Right.CHANNEL, Bytes.EMPTY)) return "&*";
-        return patterns(acl, Right.CHANNEL).map("&"::concat).collect(Collectors.joining(" "));
+        if (acl.covers(Permission.CHANNEL, Bytes.EMPTY)) return "&*";
+        return patterns(acl, Permission.CHANNEL).map("&"::concat).collect(Collectors.joining(" "));
     }
 
     /// Spaces and control characters become `\xHH`, because spaces separate the rules.

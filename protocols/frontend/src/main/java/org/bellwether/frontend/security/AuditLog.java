@@ -61,7 +61,7 @@ public final class AuditLog implements AutoCloseable {
         return isRetriedJoin(record) ? Kind.CHANGES : Kind.LOGINS;
     }
 
-    /// @param login also a request that was refused for lack of a right
+    /// @param login also a request that was refused for lack of a permission
     void addLogin(AuditRecord login) {
         var key = repeats.size() < LOGINS_MAX || repeats.containsKey(login)
                 ? login

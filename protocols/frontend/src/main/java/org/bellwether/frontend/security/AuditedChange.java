@@ -92,7 +92,7 @@ record AuditedChange(String action, String detail) {
     }
 
     private static String describe(Rule rule) {
-        return rule.right().name().toLowerCase(Locale.ROOT)
-                + (rule.right().hasPrefix() ? " " + rule.prefix() + "*" : "");
+        return rule.permission().name().toLowerCase(Locale.ROOT)
+                + (rule.permission().hasPrefix() ? " " + rule.prefix() + "*" : "");
     }
 }

@@ -138,7 +138,7 @@ public final class ClusterSecurity implements AutoCloseable {
         }
     }
 
-    /// Gives a login the rights of its user, or ends it.
+    /// Gives a login the permissions of its user, or ends it.
     ///
     /// @return whether it goes on
     private static boolean follows(Login login, @Nullable User user) {
@@ -196,8 +196,8 @@ public final class ClusterSecurity implements AutoCloseable {
                 _ -> new Login(user.name(), Access.of(user)));
     }
 
-    /// Returns the login of a Redis client that has sent the password of its port. It has the rights of the user `default`;
-    /// without that user, all keys and channels.
+    /// Returns the login of a Redis client that has sent the password of its port. It has the
+    /// permissions of the user `default`; without that user, all keys and channels.
     ///
     /// @return null if that user is switched off
     public @Nullable Login logInWithPortPassword() {
@@ -206,7 +206,7 @@ public final class ClusterSecurity implements AutoCloseable {
         return portLogin;
     }
 
-    /// Returns the name by which [#accessOf] finds the rights of this client on any node.
+    /// Returns the name by which [#accessOf] finds the permissions of this client on any node.
     public String nameOf(Login login) {
         return login.equals(portLogin) ? PORT_USER : login.user();
     }

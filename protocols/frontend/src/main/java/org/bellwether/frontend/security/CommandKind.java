@@ -9,9 +9,9 @@ public enum CommandKind {
     WRITE,
     /// The commands of `@pubsub`.
     PUBSUB,
-    /// The commands of `@scripting`, except those that need [Right#ADMIN].
+    /// The commands of `@scripting`, except those that need [Permission#ADMIN].
     SCRIPTING,
-    /// The commands that need [Right#ADMIN].
+    /// The commands that need [Permission#ADMIN].
     ADMIN,
     /// The command `KEYS`.
     KEYS,
@@ -61,6 +61,6 @@ public enum CommandKind {
     READ_HYPERLOGLOG,
     /// The commands of `@hyperloglog` and `@write`.
     WRITE_HYPERLOGLOG,
-    /// No Redis command, but [Right#METRICS].
+    /// No Redis command, but [Permission#METRICS].
     METRICS
 }

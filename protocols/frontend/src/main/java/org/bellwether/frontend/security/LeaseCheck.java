@@ -41,7 +41,7 @@ public final class LeaseCheck {
 
     /// Returns null if the write needs no check.
     static @Nullable LeaseCheck of(Command command, KeyValueStore store, Login login) {
-        if (login.access().allowsAll(Right.WRITE, Bytes.EMPTY)) return null;
+        if (login.access().allowsAll(Permission.WRITE, Bytes.EMPTY)) return null;
         if (command instanceof Once once) return of(once.command(), store, login);
         if (command instanceof LeaseEdit.Revoke(long id, var user))
             return new LeaseCheck(store, login, List.of(new LeaseEdit.Describe(id, user)));
@@ -88,7 +88,7 @@ public final class LeaseCheck {
 
     private @Nullable Outcome refusalAfter(Outcome answer) {
         if (answer instanceof Outcome.Applied(Result.Leased lease, var _)) {
-            return lease.keys().stream().allMatch(key -> login.access().allows(Right.WRITE, key))
+            return lease.keys().stream().allMatch(key -> login.access().allows(Permission.WRITE, key))
                     ? null
                     : FORBIDDEN;
         }

@@ -1,7 +1,8 @@
 package org.bellwether.frontend.security;
 
-/// A client that has logged in. Changes of the user's rights count at once, for open connections too. When the user is
-/// deleted or switched off, or the password that the client used is removed, the login ends.
+/// A client that has logged in. Changes of the user's permissions count at once, for open
+/// connections too. When the user is deleted or switched off, or the password that the client used
+/// is removed, the login ends.
 ///
 /// Used on the node's event loop.
 public final class Login {
@@ -42,7 +43,8 @@ public final class Login {
         return ended;
     }
 
-    /// Keeps the object if the rights are the same, so that connections notice only real changes.
+    /// Keeps the object if the permissions are the same, so that connections notice only real
+    /// changes.
     void change(Access now) {
         if (!access.hasSameRules(now)) access = now;
     }

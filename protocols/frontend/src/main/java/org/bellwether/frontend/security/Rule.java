@@ -3,20 +3,21 @@ package org.bellwether.frontend.security;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
 
-/// One right of a user.
+/// One permission of a user.
 ///
-/// @param prefix of the keys or channels; empty for all of them, and for rights without a prefix
-public record Rule(Right right, Bytes prefix) {
-    public static final Rule ADMIN = new Rule(Right.ADMIN, Bytes.EMPTY);
+/// @param prefix of the keys or channels; empty for all of them, and for permissions without a
+///               prefix
+public record Rule(Permission permission, Bytes prefix) {
+    public static final Rule ADMIN = new Rule(Permission.ADMIN, Bytes.EMPTY);
 
     public Rule {
-        Objects.requireNonNull(right, "right");
-        if (prefix.length() > 0 && !right.hasPrefix())
-            throw new IllegalArgumentException("the right " + right + " has no prefix");
+        Objects.requireNonNull(permission, "right");
+        if (prefix.length() > 0 && !permission.hasPrefix())
+            throw new IllegalArgumentException("the right " + permission + " has no prefix");
     }
 
-    /// Whether this rule gives the right for every name that starts with `name`.
-    boolean covers(Right wanted, Bytes name) {
-        return right == Right.ADMIN || right == wanted && name.startsWith(prefix);
+    /// Whether this rule gives the permission for every name that starts with `name`.
+    boolean covers(Permission wanted, Bytes name) {
+        return permission == Permission.ADMIN || permission == wanted && name.startsWith(prefix);
     }
 }

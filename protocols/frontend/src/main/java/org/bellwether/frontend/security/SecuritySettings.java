@@ -138,14 +138,14 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         var rules = acl == null ? user.rules() : acl.patterns();
         out.i32(rules.size());
         for (var rule : rules)
-            out.u8(code(rule.right())).bytes(rule.prefix());
+            out.u8(code(rule.permission())).bytes(rule.prefix());
         out.u8(acl == null ? WITHOUT_ACL : acl.isDetailed() ? DETAILED_ACL : PLAIN_ACL);
         if (acl == null) return;
         out.i32(acl.commands().stream().mapToInt(SecuritySettings::bit).sum() ^ INVERTED_BITS);
         if (!acl.isDetailed()) return;
         out.i32(acl.globs().size());
         for (var glob : acl.globs())
-            out.u8(code(glob.right())).bytes(glob.text());
+            out.u8(code(glob.permission())).bytes(glob.text());
         out.i32(acl.commandRules().size());
         for (var rule : acl.commandRules())
             out.bool(rule.allows()).text(rule.word());
@@ -171,12 +171,12 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         var user = new User(in.text(), in.bool(),
                 in.list(12, "passwords",
                         () -> new PasswordHash(in.bytes(), in.i32(), in.bytes())),
-                in.list(5, "rules", () -> new Rule(readRight(in), in.bytes())));
+                in.list(5, "rules", () -> new Rule(readPermission(in), in.bytes())));
         return switch (in.u8()) {
             case WITHOUT_ACL -> user;
             case PLAIN_ACL -> user.withAcl(new AclRules(user.rules(), readCommands(in)));
             case DETAILED_ACL -> user.withAcl(new AclRules(user.rules(), readCommands(in),
-                    in.list(5, "patterns", () -> new GlobRule(readRight(in), in.bytes())),
+                    in.list(5, "patterns", () -> new GlobRule(readPermission(in), in.bytes())),
                     in.list(3, "commands", () -> new CommandRule(in.bool(), in.text()))));
             default -> throw new IllegalArgumentException("rules of an unknown form");
         };
@@ -226,8 +226,8 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         return commands;
     }
 
-    private static int code(Right right) {
-        return switch (right) {
+    private static int code(Permission permission) {
+        return switch (permission) {
             case READ -> 1;
             case WRITE -> 2;
             case CHANNEL -> 3;
@@ -236,10 +236,10 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         };
     }
 
-    private static Right readRight(FieldReader in) {
+    private static Permission readPermission(FieldReader in) {
         int code = in.u8();
-        for (var right : Right.values())
-            if (code(right) == code) return right;
+        for (var permission : Permission.values())
+            if (code(permission) == code) return permission;
         throw new IllegalArgumentException("no right has code " + code);
     }
 }

@@ -31,7 +31,7 @@ public record User(String name, boolean enabled, List<PasswordHash> passwords, L
         if (acl != null) {
             requireAtMost(RULES_MAX, acl.patterns().size() + acl.globs().size(), "rules");
             requireAtMost(CommandRule.MAX, acl.commandRules().size(), "rules about commands");
-            if (!rules.equals(acl.rights()))
+            if (!rules.equals(acl.permissions()))
                 throw new IllegalArgumentException("the permissions differ from the ACL rules");
         }
     }
@@ -60,17 +60,17 @@ public record User(String name, boolean enabled, List<PasswordHash> passwords, L
         return new User(name, enabled, newPasswords, rules, acl);
     }
 
-    /// Replaces all rights, also what `ACL SETUSER` has said about commands.
+    /// Replaces all permissions, also what `ACL SETUSER` has said about commands.
     public User withRules(List<Rule> newRules) {
         return new User(name, enabled, passwords, newRules);
     }
 
-    /// Replaces all rights.
+    /// Replaces all permissions.
     public User withAcl(AclRules newAcl) {
-        return new User(name, enabled, passwords, newAcl.rights(), newAcl);
+        return new User(name, enabled, passwords, newAcl.permissions(), newAcl);
     }
 
-    /// Returns the rights as Redis describes them.
+    /// Returns the permissions as Redis describes them.
     public AclRules aclRules() {
         return acl == null ? AclRules.of(rules) : acl;
     }

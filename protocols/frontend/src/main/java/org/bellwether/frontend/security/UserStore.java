@@ -29,8 +29,8 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreRequest;
 import org.jspecify.annotations.Nullable;
 
-/// The store as one client may use it. Requests without the necessary right are refused. In a secure cluster, changes of
-/// the cluster and backups are noted in the audit log.
+/// The store as one client may use it. Requests without the necessary permission are refused. In a
+/// secure cluster, changes of the cluster and backups are noted in the audit log.
 public final class UserStore implements KeyValueStore {
     private final KeyValueStore store;
     private final ClusterSecurity security;
@@ -52,7 +52,7 @@ public final class UserStore implements KeyValueStore {
                 new Login(JoinToken.PREFIX + invitation.id(), Access.EVERYTHING), from);
     }
 
-    /// Notes in the audit log that the client has asked for something without the right for it.
+    /// Notes in the audit log that the client has asked for something without permission.
     ///
     /// @param what must not contain text of the client
     public void recordRefusal(String what) {

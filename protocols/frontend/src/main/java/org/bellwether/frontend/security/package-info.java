@@ -1,5 +1,5 @@
-/// Users, their rights and the cluster's security settings. Front ends ask this package for the user of a client,
-/// and for its rights.
+/// Users, their permissions and the cluster's security settings. Front ends ask this package for
+/// the user of a client, and for its permissions.
 @NullMarked
 package org.bellwether.frontend.security;
 

@@ -19,9 +19,9 @@ class SecuritySettingsTest {
     private static final Authority AUTHORITY = new Authority(Bytes.utf8("certificate"),
             Bytes.utf8("secret-key"));
     static final User APP = new User("app", true, List.of(HASH),
-            List.of(new Rule(Right.READ, Bytes.utf8("app:")),
-                    new Rule(Right.WRITE, Bytes.utf8("app:")),
-                    new Rule(Right.METRICS, Bytes.EMPTY)));
+            List.of(new Rule(Permission.READ, Bytes.utf8("app:")),
+                    new Rule(Permission.WRITE, Bytes.utf8("app:")),
+                    new Rule(Permission.METRICS, Bytes.EMPTY)));
 
     static SecuritySettings settings(User... users) {
         return new SecuritySettings(true, List.of(AUTHORITY), List.of("lb.example"),

@@ -5,11 +5,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.UserStore;
 import org.jspecify.annotations.Nullable;
 
-/// The right that a route needs, once the cluster requires clients to log in.
+/// The permission that a route needs, once the cluster requires clients to log in.
 public enum RouteAccess {
     /// Every client, without a login. A login is not even checked, so that health checks work whatever they send.
     ANYBODY,
@@ -17,7 +17,7 @@ public enum RouteAccess {
     USER,
     /// Every user. The [UserStore] decides about each key.
     STORE_DECIDES,
-    /// Users with the right to read the metrics.
+    /// Users with permission to read the metrics.
     METRICS,
     /// Administrators.
     ADMIN,
@@ -33,14 +33,14 @@ public enum RouteAccess {
             case ANYBODY, INVITED -> null;
             case USER, STORE_DECIDES ->
                 client.login().isStranger() ? loginNeeded() : null;
-            case METRICS -> refusal(client, Right.METRICS);
-            case ADMIN -> refusal(client, Right.ADMIN);
+            case METRICS -> refusal(client, Permission.METRICS);
+            case ADMIN -> refusal(client, Permission.ADMIN);
         };
     }
 
-    public static @Nullable Reply refusal(UserStore client, Right right) {
+    public static @Nullable Reply refusal(UserStore client, Permission permission) {
         if (client.login().isStranger()) return loginNeeded();
-        var refusal = client.access().check(right, Bytes.EMPTY);
+        var refusal = client.access().check(permission, Bytes.EMPTY);
         if (refusal == null) return null;
         client.recordRefusal(refusal.what());
         return ProblemResponse.of(new Outcome.Refused(refusal));

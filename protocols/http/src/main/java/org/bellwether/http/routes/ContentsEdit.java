@@ -25,7 +25,7 @@ import org.bellwether.api.StoreCall;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Watch;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -70,8 +70,8 @@ public final class ContentsEdit {
         int database = parameters.number("database", 0, 0, Limits.DATABASES - 1);
         var key = parameters.requiredBytes("key");
         var timeout = parameters.remainingOptions(exchange.store()).timeout();
-        // For a call of Redis, the store would take a pattern without the right to write.
-        var forbidden = exchange.store().access().check(Right.WRITE, key);
+        // For a call of Redis, the store would take a pattern without permission to write.
+        var forbidden = exchange.store().access().check(Permission.WRITE, key);
         if (forbidden != null) {
             exchange.answer(ProblemResponse.of(new Outcome.Refused(forbidden)));
             return;

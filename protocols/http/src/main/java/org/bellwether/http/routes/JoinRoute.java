@@ -15,7 +15,7 @@ import org.bellwether.api.Result;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Invitation;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.SettingsChange;
 import org.bellwether.frontend.security.UserStore;
 import org.bellwether.http.exchange.BadRequest;
@@ -66,7 +66,7 @@ public final class JoinRoute {
         var secret = ConnectionLogin.invitation(exchange.head());
         var settings = security.settings();
         if (secret == null || settings == null) {
-            var refusal = RouteAccess.refusal(exchange.store(), Right.ADMIN);
+            var refusal = RouteAccess.refusal(exchange.store(), Permission.ADMIN);
             if (refusal == null) {
                 perform(exchange, exchange.store(), join, timeout);
             } else {

@@ -11,7 +11,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Traits;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -82,7 +82,7 @@ public final class LeaseRoutes {
                 .with("revision", at.number());
         if (edit instanceof LeaseEdit.Describe) {
             json.with("keys", lease.keys().stream()
-                    .filter(key -> exchange.store().access().allows(Right.READ, key))
+                    .filter(key -> exchange.store().access().allows(Permission.READ, key))
                     .map(key -> new JsonObject().withBytes("key", key)).toList());
         }
         return edit instanceof LeaseEdit.Grant

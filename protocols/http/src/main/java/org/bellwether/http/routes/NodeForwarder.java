@@ -99,7 +99,8 @@ public final class NodeForwarder {
         return made;
     }
 
-    /// In a secure cluster this node asks in its own name. It has checked the rights of its client.
+    /// In a secure cluster this node asks in its own name. It has checked the permissions of its
+    /// client.
     private Reply ask(Errand errand, Duration timeout) {
         var to = errand.to;
         try {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.ClusterSecurity;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.UserStore;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.ConnectionLogin;
@@ -29,13 +29,13 @@ public record SessionRoutes(ClusterSecurity security) {
         return new JsonObject().with("user", client.login().user())
                 .with("node", client.node().self().name())
                 .with("admin", access.isAdmin())
-                .with("metrics", access.allows(Right.METRICS, Bytes.EMPTY))
-                .with("read", prefixes(access, Right.READ))
-                .with("write", prefixes(access, Right.WRITE));
+                .with("metrics", access.allows(Permission.METRICS, Bytes.EMPTY))
+                .with("read", prefixes(access, Permission.READ))
+                .with("write", prefixes(access, Permission.WRITE));
     }
 
-    private static List<JsonObject> prefixes(Access access, Right right) {
-        return access.prefixesWith(right).stream()
+    private static List<JsonObject> prefixes(Access access, Permission permission) {
+        return access.prefixesWith(permission).stream()
                 .map(prefix -> new JsonObject().withBytes("prefix", prefix)).toList();
     }
 

@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.bellwether.api.Bytes;
 import org.bellwether.frontend.security.AclText;
 import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.Secrets;
 import org.bellwether.frontend.security.User;
@@ -80,34 +80,34 @@ final class UserChange {
         while (json.hasNextField()) {
             var field = json.nextField();
             boolean isBase64 = field.endsWith(BASE64);
-            var right = right(
+            var permission = permission(
                     isBase64 ? field.substring(0, field.length() - BASE64.length()) : field);
-            if (right.hasPrefix()) {
+            if (permission.hasPrefix()) {
                 json.beginArray();
                 while (json.hasNextElement()) {
                     var prefix = json.readString();
-                    rules.add(new Rule(right, isBase64
+                    rules.add(new Rule(permission, isBase64
                             ? Bytes.wrap(Base64.getDecoder().decode(prefix))
                             : Bytes.utf8(prefix)));
                 }
                 json.endArray();
             } else if (json.readBoolean()) {
-                rules.add(new Rule(right, Bytes.EMPTY));
+                rules.add(new Rule(permission, Bytes.EMPTY));
             }
         }
         json.endObject();
         return rules;
     }
 
-    private static Right right(String name) {
-        for (var right : Right.values())
-            if (name(right).equals(name)) return right;
+    private static Permission permission(String name) {
+        for (var permission : Permission.values())
+            if (name(permission).equals(name)) return permission;
         throw BadRequest.of("there is no permission '" + Bytes.utf8(name)
                 + "', but read, write, channel, metrics and admin");
     }
 
-    private static String name(Right right) {
-        return right.name().toLowerCase(Locale.ROOT);
+    private static String name(Permission permission) {
+        return permission.name().toLowerCase(Locale.ROOT);
     }
 
     /// Returns the new password; null if it stays.
@@ -137,27 +137,27 @@ final class UserChange {
     }
 
     static JsonObject json(User user) {
-        var rights = new JsonObject();
-        for (var right : Right.values()) {
-            var prefixes = user.rules().stream().filter(rule -> rule.right() == right)
+        var permissions = new JsonObject();
+        for (var permission : Permission.values()) {
+            var prefixes = user.rules().stream().filter(rule -> rule.permission() == permission)
                     .map(Rule::prefix).toList();
-            if (right.hasPrefix())
-                add(rights, name(right), prefixes);
+            if (permission.hasPrefix())
+                add(permissions, name(permission), prefixes);
             else
-                rights.with(name(right), !prefixes.isEmpty());
+                permissions.with(name(permission), !prefixes.isEmpty());
         }
         var acl = user.acl();
         return new JsonObject().with("name", user.name()).with("enabled", user.enabled())
-                .with("passwords", user.passwords().size()).with("rights", rights)
+                .with("passwords", user.passwords().size()).with("rights", permissions)
                 .withPresent("acl", acl == null ? null : AclText.describe(acl));
     }
 
     /// Adds prefixes that are not text in a field of their own.
-    private static void add(JsonObject rights, String name, List<Bytes> prefixes) {
-        rights.with(name, prefixes.stream().filter(UserChange::isText).map(Bytes::toUtf8).toList());
+    private static void add(JsonObject permissions, String name, List<Bytes> prefixes) {
+        permissions.with(name, prefixes.stream().filter(UserChange::isText).map(Bytes::toUtf8).toList());
         var binary = prefixes.stream().filter(prefix -> !isText(prefix))
                 .map(prefix -> Base64.getEncoder().encodeToString(prefix.array())).toList();
-        if (!binary.isEmpty()) rights.with(name + BASE64, binary);
+        if (!binary.isEmpty()) permissions.with(name + BASE64, binary);
     }
 
     private static boolean isText(Bytes prefix) {

@@ -25,7 +25,7 @@ import org.bellwether.http.exchange.ReplyMemory;
 import org.jspecify.annotations.Nullable;
 
 /// The body of one watch. It reads the next changes when the client has taken the last ones, so a slow
-/// client only falls behind in the history. The user's rights count at each read.
+/// client only falls behind in the history. The user's permissions count at each read.
 final class WatchStream implements Reply.Stream {
     /// An idle watch gets its position so often.
     static final Duration PROGRESS = Duration.ofSeconds(5);

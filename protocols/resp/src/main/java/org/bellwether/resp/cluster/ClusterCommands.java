@@ -22,7 +22,7 @@ import org.bellwether.resp.connection.KeyListing;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
@@ -43,34 +43,34 @@ public final class ClusterCommands {
 
     public static List<ServedCommand> rows() {
         return List.of(
-                SESSION.command("asking", 1, FAST).needs(Permission.LOGIN)
+                SESSION.command("asking", 1, FAST).needs(AccessRequirement.LOGIN)
                         .immediate((_, _, out) -> out.ok())
                         .since("3.0.0", "Has no effect, because slots never move."),
                 CLUSTER.command("cluster", -2).subcommands(subcommands())
                         .since("3.0.0", "Commands about the cluster."),
                 SESSION.command("readonly", 1, LOADING, STALE, FAST)
-                        .needs(Permission.LOGIN)
+                        .needs(AccessRequirement.LOGIN)
                         .immediate((session, _, out) -> setReadOnly(session, true, out))
                         .since("3.0.0", "Lets a replica serve this connection's reads."),
                 SESSION.command("readwrite", 1, LOADING, STALE, FAST)
-                        .needs(Permission.LOGIN)
+                        .needs(AccessRequirement.LOGIN)
                         .immediate((session, _, out) -> setReadOnly(session, false, out))
                         .since("3.0.0", "Reverts `READONLY`."));
     }
 
     private static List<ServedCommand> subcommands() {
         return List.of(
-                subcommand("countkeysinslot", 3).needs(Permission.KEYS)
+                subcommand("countkeysinslot", 3).needs(AccessRequirement.KEYS)
                         .exclusive(ClusterCommands::countKeysInSlot)
                         .cost(PER_KEY)
                         .since("3.0.0", "Returns the number of keys in a slot."),
                 CLUSTER.command("cluster|failover", -2, ADMIN, STALE, NO_ASYNC_LOADING)
-                        .needs(Permission.ADMIN).exclusive(ClusterCommands::failover)
+                        .needs(AccessRequirement.ADMIN).exclusive(ClusterCommands::failover)
                         .since("3.0.0", "Transfers leadership to this node."),
                 subcommand("myshardid", 2, (session, _, out) -> out.bulkString(
                         ReplicationView.redisId(session.server().store().cluster().id().uuid())))
                         .tips(NONDETERMINISTIC).since("7.2.0", "Returns the ID of the only shard."),
-                subcommand("getkeysinslot", 4).needs(Permission.KEYS)
+                subcommand("getkeysinslot", 4).needs(AccessRequirement.KEYS)
                         .exclusive(ClusterCommands::getKeysInSlot)
                         .tips(NONDETERMINISTIC).cost(PER_KEY)
                         .since("3.0.0", "Returns keys of a slot."),
@@ -87,7 +87,7 @@ public final class ClusterCommands {
                 subcommand("nodes", 2, ClusterCommands::nodes).tips(NONDETERMINISTIC)
                         .cost(PER_NODE)
                         .since("3.0.0", "Returns all nodes, one per line."),
-                CLUSTER.command("cluster|replicas", 3, ADMIN, STALE).needs(Permission.LOGIN)
+                CLUSTER.command("cluster|replicas", 3, ADMIN, STALE).needs(AccessRequirement.LOGIN)
                         .tips(NONDETERMINISTIC).cost(PER_NODE)
                         .immediate(inCluster(ClusterCommands::replicas))
                         .since("5.0.0", "Returns the replicas of a node, one per line."),
@@ -114,7 +114,7 @@ public final class ClusterCommands {
     }
 
     private static CommandRow subcommand(String name, int arity) {
-        return CLUSTER.command("cluster|" + name, arity, STALE).needs(Permission.LOGIN);
+        return CLUSTER.command("cluster|" + name, arity, STALE).needs(AccessRequirement.LOGIN);
     }
 
     private static CommandRow subcommand(String name, int arity, Action.Answer answer) {

@@ -19,7 +19,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +32,18 @@ public final class LeadershipCommands {
     public static List<ServedCommand> rows() {
         return List.of(
                 SERVER.command("failover", -1, ADMIN, NOSCRIPT, STALE)
-                        .needs(Permission.ADMIN).exclusive(LeadershipCommands::failover)
+                        .needs(AccessRequirement.ADMIN).exclusive(LeadershipCommands::failover)
                         .since("6.2.0", "Transfers leadership to another node."),
                 SERVER.command("replicaof", 3, ADMIN, NOSCRIPT, STALE, NO_ASYNC_LOADING)
-                        .needs(Permission.ADMIN).exclusive(LeadershipCommands::replicaOf)
+                        .needs(AccessRequirement.ADMIN).exclusive(LeadershipCommands::replicaOf)
                         .since("5.0.0", "Transfers leadership to this node with `NO ONE`."),
                 SERVER.command("role", 1, NOSCRIPT, LOADING, STALE, FAST)
                         .in(AclCategory.ADMIN, AclCategory.DANGEROUS)
-                        .needs(Permission.LOGIN).immediate(LeadershipCommands::role)
+                        .needs(AccessRequirement.LOGIN).immediate(LeadershipCommands::role)
                         .since("2.8.12", "Returns the role of this node and its replicas."),
                 SERVER.command("slaveof", 3, ADMIN, NOSCRIPT, STALE, NO_ASYNC_LOADING)
                         .deprecated("5.0.0", "`REPLICAOF`")
-                        .needs(Permission.ADMIN).exclusive(LeadershipCommands::replicaOf)
+                        .needs(AccessRequirement.ADMIN).exclusive(LeadershipCommands::replicaOf)
                         .since("1.0.0", "Transfers leadership to this node with `NO ONE`."));
     }
 

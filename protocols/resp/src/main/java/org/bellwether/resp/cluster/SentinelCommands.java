@@ -18,7 +18,7 @@ import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 
@@ -37,7 +37,7 @@ public final class SentinelCommands {
         return List.of(SENTINEL.command("sentinel", -2, ADMIN).subcommands(List.of(
                 subcommand("ckquorum", 3).immediate(SentinelCommands::quorum)
                         .since("2.8.4", "Returns whether a leader can be elected."),
-                subcommand("failover", 3).needs(Permission.ADMIN)
+                subcommand("failover", 3).needs(AccessRequirement.ADMIN)
                         .exclusive(SentinelCommands::failover)
                         .since("2.8.4", "Transfers leadership to another node."),
                 afterElection(subcommand("get-master-addr-by-name", 3),
@@ -60,7 +60,7 @@ public final class SentinelCommands {
     }
 
     private static CommandRow subcommand(String name, int arity) {
-        return SENTINEL.command("sentinel|" + name, arity, ADMIN).needs(Permission.LOGIN);
+        return SENTINEL.command("sentinel|" + name, arity, ADMIN).needs(AccessRequirement.LOGIN);
     }
 
     /// Delays the reply while a leader is being elected. A client that is told the former leader, or

@@ -13,7 +13,7 @@ import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ScriptContext;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow.Group;
 
 /// `WAIT` and `WAITAOF`: the number of replicas that have this client's writes. An acknowledged write is on the disks of a
@@ -41,12 +41,12 @@ public final class WaitCommands implements ReplicaWaits.Wait {
     public static List<ServedCommand> rows() {
         return List.of(
                 REPLICATION.command("wait", 3).inScript(WaitCommands::inScript)
-                        .needs(Permission.LOGIN)
+                        .needs(AccessRequirement.LOGIN)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
                         .exclusive(request -> start(request, -1, 1), WaitCommands::count)
                         .since("3.0.0", "Waits until enough replicas have this client's writes."),
                 REPLICATION.command("waitaof", 4).inScript(WaitCommands::inScript)
-                        .needs(Permission.LOGIN)
+                        .needs(AccessRequirement.LOGIN)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
                         .exclusive(request -> start(request, localDisks(request.arguments()), 2),
                                 WaitCommands::countWithDisk)

@@ -16,7 +16,7 @@ import org.bellwether.frontend.security.AclRules;
 import org.bellwether.frontend.security.AclText;
 import org.bellwether.frontend.security.GlobRule;
 import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.Secrets;
 import org.bellwether.frontend.security.SecuritySettings;
@@ -25,11 +25,12 @@ import org.bellwether.redis.command.CommandTable;
 import org.bellwether.resp.connection.ServedCommand;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the rules of one `ACL SETUSER` to a user, in their order. A rule that the rights cannot express is refused with an
-/// [IllegalArgumentException], whose message is the error for the client.
+/// Applies the rules of one `ACL SETUSER` to a user, in their order. A rule that the permissions
+/// cannot express is refused with an [IllegalArgumentException], whose message is the error for the
+/// client.
 final class AclChange {
     private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
-    private static final Pattern KEY_RIGHTS = Pattern.compile("%[RWrw]+");
+    private static final Pattern KEY_PERMISSIONS = Pattern.compile("%[RWrw]+");
     private static final int QUOTED_CHARS_MAX = 128;
 
     private final SecuritySettings settings;
@@ -97,8 +98,8 @@ final class AclChange {
             case "on" -> enabled = true;
             case "off" -> enabled = false;
             case "resetpass" -> passwords.clear();
-            case "resetkeys" -> removePatterns(right -> right != Right.CHANNEL);
-            case "resetchannels" -> removePatterns(right -> right == Right.CHANNEL);
+            case "resetkeys" -> removePatterns(permission -> permission != Permission.CHANNEL);
+            case "resetchannels" -> removePatterns(permission -> permission == Permission.CHANNEL);
             case "allkeys" -> addKeys("~*");
             case "allchannels" -> addChannels("&*");
             case "allcommands" -> changeCommands("+@all");
@@ -155,49 +156,49 @@ final class AclChange {
 
     private void addKeys(String rule) {
         int tilde = rule.indexOf('~');
-        if (tilde < 0 || tilde > 0 && !KEY_RIGHTS.matcher(rule.substring(0, tilde)).matches())
+        if (tilde < 0 || tilde > 0 && !KEY_PERMISSIONS.matcher(rule.substring(0, tilde)).matches())
             throw refusal(rule, "Syntax error");
         var letters = tilde == 0 ? "RW" : rule.substring(1, tilde).toUpperCase(Locale.ROOT);
         if (rule.equals("~*")) {
-            removePatterns(right -> right != Right.CHANNEL);
-        } else if (hasAll(Right.READ) && hasAll(Right.WRITE)) {
+            removePatterns(permission -> permission != Permission.CHANNEL);
+        } else if (hasAll(Permission.READ) && hasAll(Permission.WRITE)) {
             throw refusal(rule, "Adding a pattern after the * pattern (or the 'allkeys' flag) is"
                     + " not valid and does not have any effect. Try 'resetkeys' to start with an"
                     + " empty list of patterns");
         }
-        if (letters.contains("R")) add(rule, Right.READ, rule.substring(tilde + 1));
-        if (letters.contains("W")) add(rule, Right.WRITE, rule.substring(tilde + 1));
+        if (letters.contains("R")) add(rule, Permission.READ, rule.substring(tilde + 1));
+        if (letters.contains("W")) add(rule, Permission.WRITE, rule.substring(tilde + 1));
     }
 
     private void addChannels(String rule) {
         if (rule.equals("&*")) {
-            removePatterns(right -> right == Right.CHANNEL);
-        } else if (hasAll(Right.CHANNEL)) {
+            removePatterns(permission -> permission == Permission.CHANNEL);
+        } else if (hasAll(Permission.CHANNEL)) {
             throw refusal(rule, "Adding a pattern after the * pattern (or the 'allchannels' flag)"
                     + " is not valid and does not have any effect. Try 'resetchannels' to start"
                     + " with an empty list of channels");
         }
-        add(rule, Right.CHANNEL, rule.substring(1));
+        add(rule, Permission.CHANNEL, rule.substring(1));
     }
 
-    private boolean hasAll(Right right) {
-        return patterns.contains(new Rule(right, Bytes.EMPTY));
+    private boolean hasAll(Permission permission) {
+        return patterns.contains(new Rule(permission, Bytes.EMPTY));
     }
 
-    private void removePatterns(Predicate<Right> isRemoved) {
-        patterns.removeIf(each -> isRemoved.test(each.right()));
-        globs.removeIf(each -> isRemoved.test(each.right()));
+    private void removePatterns(Predicate<Permission> isRemoved) {
+        patterns.removeIf(each -> isRemoved.test(each.permission()));
+        globs.removeIf(each -> isRemoved.test(each.permission()));
     }
 
-    private void add(String rule, Right right, String pattern) {
+    private void add(String rule, Permission permission, String pattern) {
         if (pattern.chars().anyMatch(each -> each == 0 || each == ' ' || each >= 9 && each <= 13))
             throw refusal(rule, "Syntax error");
         var prefix = AclText.prefix(pattern);
         try {
             if (prefix == null)
-                globs.add(new GlobRule(right, Bytes.wrap(pattern.getBytes(ISO_8859_1))));
+                globs.add(new GlobRule(permission, Bytes.wrap(pattern.getBytes(ISO_8859_1))));
             else
-                patterns.add(new Rule(right, prefix));
+                patterns.add(new Rule(permission, prefix));
         } catch (IllegalArgumentException invalid) {
             throw refusal(rule, String.valueOf(invalid.getMessage()));
         }

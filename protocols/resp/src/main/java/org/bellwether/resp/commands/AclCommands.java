@@ -35,7 +35,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.statistics.AclLog;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
@@ -89,12 +89,12 @@ final class AclCommands {
 
     private static CommandRow forAll(String name, int arity) {
         return SERVER.command("acl|" + name, arity, NOSCRIPT, LOADING, STALE)
-                .needs(Permission.LOGIN);
+                .needs(AccessRequirement.LOGIN);
     }
 
     private static CommandRow forAdmin(String name, int arity) {
         return SERVER.command("acl|" + name, arity, ADMIN, NOSCRIPT, LOADING, STALE)
-                .needs(Permission.ADMIN);
+                .needs(AccessRequirement.ADMIN);
     }
 
     /// Returns whether the subcommand has its one optional argument.
@@ -272,7 +272,7 @@ final class AclCommands {
             return whole;
         var denial = command.denial(access, session, tried);
         if (denial == null) return null;
-        var refused = command.rights().refusalOf(denial, access, tried);
+        var refused = command.permissions().refusalOf(denial, access, tried);
         return switch (refused.kind()) {
             case COMMAND -> whole;
             case CHANNEL -> "access the '" + refused.name() + "' channel";

@@ -16,7 +16,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.ClientLine;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 
@@ -42,7 +42,7 @@ final class ClientCommands {
                         onAllNodes(all("kill", -3))
                                 .cost("O(N) where N is the number of connections.")
                                 .since("2.4.0", "Closes connections."),
-                        onAllNodes(all("list", -2)).needs(Permission.LOGIN)
+                        onAllNodes(all("list", -2)).needs(AccessRequirement.LOGIN)
                                 .tips("nondeterministic_output")
                                 .cost("O(N) where N is the number of connections.")
                                 .since("2.4.0", "Returns the properties of all connections."),
@@ -78,12 +78,12 @@ final class ClientCommands {
     /// A subcommand about the client's own connection.
     static CommandRow own(String name, int arity) {
         return CONNECTION.command("client|" + name, arity, NOSCRIPT, LOADING, STALE)
-                .needs(Permission.LOGIN);
+                .needs(AccessRequirement.LOGIN);
     }
 
     private static CommandRow all(String name, int arity) {
         return CONNECTION.command("client|" + name, arity, ADMIN, NOSCRIPT, LOADING, STALE)
-                .needs(Permission.ADMIN);
+                .needs(AccessRequirement.ADMIN);
     }
 
     private static void id(Session session, Arguments arguments, ReplyWriter out) {

@@ -21,7 +21,7 @@ import org.bellwether.resp.connection.RespConnection;
 import org.bellwether.resp.connection.RespNode;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.CommandRights;
+import org.bellwether.resp.permissions.CommandPermissions;
 import org.bellwether.resp.table.CommandRow;
 
 /// The commands about the clients of all nodes: `MONITOR`, and `CLIENT LIST`, `KILL`, `UNBLOCK`, `PAUSE`
@@ -110,7 +110,7 @@ public final class ClusterClients {
                     && (settings == null || settings.user(user) == null))
                 throw new CommandError("ERR No such user '" + user + "'");
         }
-        boolean seesAll = CommandRights.seesAllClients(session.access());
+        boolean seesAll = CommandPermissions.seesAllClients(session.access());
         return new Question(arguments, session.id(), seesAll ? "" : session.user());
     }
 

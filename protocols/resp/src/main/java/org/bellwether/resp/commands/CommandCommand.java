@@ -19,7 +19,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ final class CommandCommand {
 
     private static CommandRow command(String name, int arity) {
         return SERVER.command(name, arity, CommandFlag.LOADING, CommandFlag.STALE)
-                .needs(Permission.LOGIN)
+                .needs(AccessRequirement.LOGIN)
                 .immediate((session, arguments, out) -> new CommandCommand(
                         session.server().commands()).reply(arguments, out));
     }

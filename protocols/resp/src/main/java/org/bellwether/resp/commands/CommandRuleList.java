@@ -51,7 +51,7 @@ final class CommandRuleList {
     }
 
     private List<ServedCommand> named(String word) {
-        return table.all().filter(command -> command.rights().words().contains(word)).toList();
+        return table.all().filter(command -> command.permissions().words().contains(word)).toList();
     }
 
     AclRules rulesWith(List<Rule> patterns, List<GlobRule> globs) {
@@ -65,7 +65,7 @@ final class CommandRuleList {
         if (!isHalfAdmin && rules.stream().allMatch(this::isSaidByKinds)) return plain;
         var whole = EnumSet.allOf(CommandKind.class);
         if (!kinds.contains(CommandKind.METRICS)) whole.remove(CommandKind.METRICS);
-        table.all().map(ServedCommand::rights)
+        table.all().map(ServedCommand::permissions)
                 .filter(each -> each.kind() != null && !each.isAllowedBy(rules))
                 .forEach(each -> whole.remove(each.kind()));
         return new AclRules(patterns, whole, globs, rules);
@@ -76,6 +76,6 @@ final class CommandRuleList {
         var word = rule.word();
         return AclText.COMMANDS.containsKey(word) || rule.allows() && !word.equals("client|list")
                 && (word.equals("@connection")
-                        || named(word).stream().allMatch(each -> each.rights().kind() == null));
+                        || named(word).stream().allMatch(each -> each.permissions().kind() == null));
     }
 }

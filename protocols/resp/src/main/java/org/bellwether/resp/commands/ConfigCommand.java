@@ -34,7 +34,7 @@ import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
@@ -45,7 +45,7 @@ final class ConfigCommand {
     private static final Group SERVER = new Group("server");
     private static final String REPLICA = "replica-";
 
-    /// The settings that give rights to other users.
+    /// The settings that give permissions to other users.
     private static final Set<Setting> GUARDS = Set.of(Setting.ALLOW_APP_CONFIG,
             Setting.ALLOW_FLUSHDB);
     /// The defaults of Redis, by which `OBJECT ENCODING` answers.
@@ -82,7 +82,7 @@ final class ConfigCommand {
 
     private static CommandRow subcommand(String name, int arity) {
         return SERVER.command("config|" + name, arity, ADMIN, NOSCRIPT, LOADING, STALE)
-                .needs(Permission.ADMIN);
+                .needs(AccessRequirement.ADMIN);
     }
 
     private Map<String, String> all(RespPortState server) {

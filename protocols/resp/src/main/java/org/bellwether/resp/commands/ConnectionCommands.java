@@ -24,7 +24,7 @@ import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ final class ConnectionCommands {
     }
 
     private static CommandRow command(String name, int arity, CommandFlag... flags) {
-        return CONNECTION.command(name, arity, flags).needs(Permission.LOGIN);
+        return CONNECTION.command(name, arity, flags).needs(AccessRequirement.LOGIN);
     }
 
     private static void ping(CommandContext context, Arguments arguments, ReplyWriter out) {

@@ -33,7 +33,7 @@ import org.bellwether.resp.connection.ClientLine;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
@@ -67,7 +67,7 @@ final class ExportCommands {
     }
 
     private static CommandRow row(String name, int arity, CommandFlag... flags) {
-        return SERVER.command(name, arity, flags).needs(Permission.ADMIN)
+        return SERVER.command(name, arity, flags).needs(AccessRequirement.ADMIN)
                 .with(ServedCommand.Trait.NOT_IN_TRANSACTION);
     }
 

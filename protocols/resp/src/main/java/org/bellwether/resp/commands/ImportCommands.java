@@ -23,7 +23,7 @@ import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 
@@ -47,7 +47,7 @@ final class ImportCommands {
     }
 
     private static CommandRow row(String name, int arity) {
-        return SERVER.command("import|" + name, arity, ADMIN, NOSCRIPT).needs(Permission.ADMIN)
+        return SERVER.command("import|" + name, arity, ADMIN, NOSCRIPT).needs(AccessRequirement.ADMIN)
                 .with(ServedCommand.Trait.NOT_IN_TRANSACTION);
     }
 

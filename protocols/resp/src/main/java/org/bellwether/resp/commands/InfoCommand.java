@@ -19,7 +19,7 @@ import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.exporting.Export;
 import org.bellwether.frontend.connections.ProcessUsage;
 import org.bellwether.frontend.security.Access;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
@@ -33,8 +33,8 @@ import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.ScriptContext;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.pubsub.ShardChannels;
-import org.bellwether.resp.rights.Permission;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.bellwether.resp.statistics.CommandCounters;
@@ -74,7 +74,7 @@ final class InfoCommand {
         this.mode = mode;
         this.usage = server.node().usage();
         this.keyCounts = keyCounts;
-        this.showsKeys = access.allows(Right.READ, Bytes.EMPTY);
+        this.showsKeys = access.allows(Permission.READ, Bytes.EMPTY);
     }
 
     static List<ServedCommand> rows(NodeScripts scripts) {
@@ -83,7 +83,7 @@ final class InfoCommand {
                         .in(AclCategory.DANGEROUS)
                         .tips("nondeterministic_output", "request_policy:all_shards",
                                 "response_policy:special")
-                        .needs(Permission.LOGIN)
+                        .needs(AccessRequirement.LOGIN)
                         .immediate((session, arguments, out) -> out
                                 .verbatim(forClient(session, sections(arguments), scripts)))
                         .inScript((script, arguments, out) -> out

@@ -20,10 +20,10 @@ import org.bellwether.resp.connection.CommandContext;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.pubsub.ChannelRights;
+import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.pubsub.ChannelPermissions;
 import org.bellwether.resp.pubsub.ShardChannels;
 import org.bellwether.resp.pubsub.SubscriberCounts;
-import org.bellwether.resp.rights.Permission;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 
@@ -36,15 +36,15 @@ final class PubSubCommands {
 
     static List<ServedCommand> rows() {
         return List.of(
-                subscription("psubscribe", -2, Permission.PATTERNS, PubSubCommands::psubscribe)
+                subscription("psubscribe", -2, AccessRequirement.PATTERNS, PubSubCommands::psubscribe)
                         .since("2.0.0", "Subscribes to the channels that match patterns."),
                 CHANNELS.command("publish", 3, PUBSUB, LOADING, STALE, FAST)
-                        .needs(Permission.CHANNEL)
+                        .needs(AccessRequirement.CHANNEL)
                         .simple((context, arguments, out) -> publish(context, arguments, false,
                                 out))
                         .cost("O(N) where N is the number of subscribers.")
                         .since("2.0.0", "Sends a message to a channel."),
-                subscription("punsubscribe", -1, Permission.LOGIN, PubSubCommands::punsubscribe)
+                subscription("punsubscribe", -1, AccessRequirement.LOGIN, PubSubCommands::punsubscribe)
                         .since("2.0.0", "Unsubscribes from patterns."),
                 CHANNELS.command("pubsub", -2).subcommands(List.of(
                         about("channels", -2).immediate(channels(false)).cost(PER_CHANNEL)
@@ -61,30 +61,30 @@ final class PubSubCommands {
                                         "Returns the number of subscribers of shard channels.")))
                         .help("6.2.0").since("2.8.0", "Commands about channels."),
                 CHANNELS.command("spublish", 3, PUBSUB, LOADING, STALE, FAST)
-                        .needs(Permission.CHANNEL)
+                        .needs(AccessRequirement.CHANNEL)
                         .simple((context, arguments, out) -> publish(context, arguments, true, out))
                         .cost("O(N) where N is the number of subscribers.")
                         .since("7.0.0", "Sends a message to a shard channel."),
-                subscription("ssubscribe", -2, Permission.CHANNELS, subscribe(true))
+                subscription("ssubscribe", -2, AccessRequirement.CHANNELS, subscribe(true))
                         .since("7.0.0", "Subscribes to shard channels."),
-                subscription("sunsubscribe", -1, Permission.LOGIN, unsubscribe(true))
+                subscription("sunsubscribe", -1, AccessRequirement.LOGIN, unsubscribe(true))
                         .since("7.0.0", "Unsubscribes from shard channels."),
-                subscription("subscribe", -2, Permission.CHANNELS, subscribe(false))
+                subscription("subscribe", -2, AccessRequirement.CHANNELS, subscribe(false))
                         .since("2.0.0", "Subscribes to channels."),
-                subscription("unsubscribe", -1, Permission.LOGIN, unsubscribe(false))
+                subscription("unsubscribe", -1, AccessRequirement.LOGIN, unsubscribe(false))
                         .since("2.0.0", "Unsubscribes from channels."));
     }
 
-    private static CommandRow subscription(String name, int arity, Permission permission,
+    private static CommandRow subscription(String name, int arity, AccessRequirement requirement,
             Action.Answer answer) {
         return CHANNELS.command(name, arity, PUBSUB, NOSCRIPT, LOADING, STALE).immediate(answer)
-                .with(Trait.WHILE_SUBSCRIBED).needs(permission)
+                .with(Trait.WHILE_SUBSCRIBED).needs(requirement)
                 .cost(PER_CHANNEL);
     }
 
     private static CommandRow about(String name, int arity) {
         return CHANNELS.command("pubsub|" + name, arity, PUBSUB, LOADING, STALE)
-                .needs(Permission.LOGIN);
+                .needs(AccessRequirement.LOGIN);
     }
 
     private static void psubscribe(Session session, Arguments arguments, ReplyWriter out) {
@@ -143,7 +143,7 @@ final class PubSubCommands {
             var names = counts(session).channels().stream()
                     .filter(channel -> ShardChannels.isMarked(channel) == isSharded)
                     .map(ShardChannels::nameOf)
-                    .filter(name -> ChannelRights.maySee(session.access(), name))
+                    .filter(name -> ChannelPermissions.maySee(session.access(), name))
                     .filter(name -> arguments.count() == 2
                             || pattern != null && pattern.matches(name.array()))
                     .toList();
@@ -165,7 +165,7 @@ final class PubSubCommands {
             out.array(2L * (arguments.count() - 2));
             for (int i = 2; i < arguments.count(); i++) {
                 var name = arguments.bytes(i);
-                boolean isShown = ChannelRights.maySee(session.access(), name)
+                boolean isShown = ChannelPermissions.maySee(session.access(), name)
                         && !ShardChannels.isMarked(name);
                 out.bulkString(name);
                 out.integer(isShown ? counts(session).subscribers(channelOf(name, isSharded)) : 0);

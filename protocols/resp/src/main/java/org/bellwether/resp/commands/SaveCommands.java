@@ -20,7 +20,7 @@ import org.bellwether.resp.connection.CommandContext;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +33,14 @@ final class SaveCommands {
     static List<ServedCommand> rows() {
         return List.of(
                 SERVER.command("bgsave", -1, ADMIN, NOSCRIPT, CommandFlag.NO_ASYNC_LOADING)
-                        .needs(Permission.ADMIN)
+                        .needs(AccessRequirement.ADMIN)
                         .with(ServedCommand.Trait.NOT_IN_TRANSACTION).exclusive(SaveCommands::save)
                         .since("1.0.0",
                                 "Asks for a full backup in addition to those of the schedule."),
                 SERVER.command("lastsave", 1, LOADING, STALE, FAST)
                         .in(AclCategory.ADMIN, AclCategory.DANGEROUS)
                         .tips("nondeterministic_output")
-                        .needs(Permission.LOGIN)
+                        .needs(AccessRequirement.LOGIN)
                         .simple(SaveCommands::lastSave)
                         .since("1.0.0", "Returns when the last scheduled backup was checked."));
     }

@@ -13,7 +13,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.frontend.security.Access;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.glob.Glob;
@@ -26,7 +26,7 @@ import org.bellwether.resp.connection.ReadablePage;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
@@ -44,18 +44,18 @@ final class ScanCommands {
                 KEY.command("keys", 2, READONLY).in(AclCategory.DANGEROUS)
                         .tips("request_policy:all_shards", "nondeterministic_output_order")
                         .cost("O(N) where N is the number of keys in the database.")
-                        .needs(Permission.KEYS).exclusive(ScanCommands::keys)
+                        .needs(AccessRequirement.KEYS).exclusive(ScanCommands::keys)
                         .with(Trait.SCANS).inScript(ScriptScans::keys)
                         .since("1.0.0", "Returns all keys that match a pattern."),
                 KEY.command("randomkey", 1, READONLY)
                         .tips("request_policy:all_shards", "nondeterministic_output")
-                        .needs(Permission.KEYS).exclusive(ScanCommands::randomkey)
+                        .needs(AccessRequirement.KEYS).exclusive(ScanCommands::randomkey)
                         .with(Trait.SCANS).inScript(ScriptScans::randomkey)
                         .since("1.0.0", "Returns a random key."),
                 KEY.command("scan", -2, READONLY)
                         .tips("nondeterministic_output", "request_policy:special")
                         .cost("O(1) for every call, O(N) for all of N keys.")
-                        .needs(Permission.KEYS).exclusive(ScanCommands::scan)
+                        .needs(AccessRequirement.KEYS).exclusive(ScanCommands::scan)
                         .with(Trait.SCANS).inScript(ScriptScans::scan)
                         .since("2.8.0", "Returns the keys of the database in pages."));
     }
@@ -132,7 +132,7 @@ final class ScanCommands {
 
     /// All users share the cursors and the last random key. Where a reply continues would tell about a key of another user.
     static @Nullable Bytes ifReadable(Access access, @Nullable Bytes key) {
-        return key != null && access.allows(Right.READ, key) ? key : null;
+        return key != null && access.allows(Permission.READ, key) ? key : null;
     }
 
     /// Returns by how many keys `RANDOMKEY` advances.

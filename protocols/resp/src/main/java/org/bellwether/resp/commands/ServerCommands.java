@@ -10,14 +10,14 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.CommandContext;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow.Group;
 
 /// Small commands about the node: `TIME`, `MONITOR`, `MODULE` and `MEMORY STATS`.
@@ -32,16 +32,16 @@ final class ServerCommands {
         return List.of(
                 SERVER.command("module", -2).subcommands(List.of(
                         SERVER.command("module|list", 2, ADMIN, NOSCRIPT)
-                                .tips("nondeterministic_output_order").needs(Permission.LOGIN)
+                                .tips("nondeterministic_output_order").needs(AccessRequirement.LOGIN)
                                 .immediate((_, _, out) -> out.array(0))
                                 .since("4.0.0", "Returns an empty list.")))
                         .since("4.0.0", "Commands about modules, of which there are none."),
                 ClusterClients
                         .onAllNodes(SERVER.command("monitor", 1, ADMIN, NOSCRIPT, LOADING, STALE))
-                        .needs(Permission.ADMIN).with(Trait.NOT_IN_TRANSACTION)
+                        .needs(AccessRequirement.ADMIN).with(Trait.NOT_IN_TRANSACTION)
                         .since("1.0.0", "Shows the commands that all nodes receive."),
                 SERVER.command("time", 1, LOADING, STALE, FAST).tips(NONDETERMINISTIC)
-                        .needs(Permission.LOGIN).simple(ServerCommands::time)
+                        .needs(AccessRequirement.LOGIN).simple(ServerCommands::time)
                         .since("2.6.0", "Returns the time of this node."));
     }
 
@@ -49,7 +49,7 @@ final class ServerCommands {
     static List<ServedCommand> subcommands() {
         return List.of(SERVER.command("memory|stats", 2)
                 .tips(NONDETERMINISTIC, "request_policy:all_shards", "response_policy:special")
-                .needs(Permission.LOGIN).immediate(ServerCommands::memoryStats)
+                .needs(AccessRequirement.LOGIN).immediate(ServerCommands::memoryStats)
                 .since("4.0.0", "Returns the use of memory, and the size of the stored data."));
     }
 
@@ -68,7 +68,7 @@ final class ServerCommands {
         figures.put("total.allocated", heapBytes);
         figures.put("clients.normal", server.memory().bytesOfAllPorts());
         var usage = server.node().usage();
-        if (usage != null && session.access().allows(Right.READ, Bytes.EMPTY)) {
+        if (usage != null && session.access().allows(Permission.READ, Bytes.EMPTY)) {
             long keys = usage.keys().stream().mapToLong(Long::longValue).sum();
             figures.put("keys.count", keys);
             figures.put("keys.bytes-per-key", usage.bytes() / Math.max(1, keys));

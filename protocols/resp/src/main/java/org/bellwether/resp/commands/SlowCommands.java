@@ -14,7 +14,7 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.bellwether.resp.statistics.LatencySpikes;
 import org.bellwether.resp.table.CommandRow;
@@ -65,12 +65,12 @@ final class SlowCommands {
 
     private static CommandRow latency(String name, int arity) {
         return SERVER.command("latency|" + name, arity, ADMIN, NOSCRIPT, LOADING, STALE)
-                .needs(Permission.ADMIN);
+                .needs(AccessRequirement.ADMIN);
     }
 
     private static CommandRow slowlog(String name, int arity) {
         return SERVER.command("slowlog|" + name, arity, ADMIN, LOADING, STALE)
-                .needs(Permission.ADMIN);
+                .needs(AccessRequirement.ADMIN);
     }
 
     private static ClientStatistics of(Session session) {

@@ -25,7 +25,7 @@ import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
@@ -44,7 +44,7 @@ final class TransactionCommands {
                         .cost("O(N) where N is the number of queued commands.")
                         .since("2.0.0", "Discards the transaction."),
                 TRANSACTION.command("exec", 1, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG)
-                        .needs(Permission.KEYS).with(Trait.NEVER_QUEUED)
+                        .needs(AccessRequirement.KEYS).with(Trait.NEVER_QUEUED)
                         .exclusive(request -> Transaction.execute(request, scripts))
                         .cost("Depends on commands in the transaction")
                         .since("1.2.0", "Runs the queued commands atomically."),
@@ -53,7 +53,7 @@ final class TransactionCommands {
                 command("unwatch", 1).immediate(TransactionCommands::unwatch)
                         .since("2.2.0", "Stops watching all keys."),
                 command("watch", -2).with(Trait.NEVER_QUEUED).keysEvery(1, KeyFlag.RO)
-                        .needs(Permission.KEYS).exclusive(TransactionCommands::watch)
+                        .needs(AccessRequirement.KEYS).exclusive(TransactionCommands::watch)
                         .cost("O(1) for every key.")
                         .since("2.2.0", "Makes the next transaction fail if one of the keys"
                                 + " changes before it."));
@@ -61,7 +61,7 @@ final class TransactionCommands {
 
     private static CommandRow command(String name, int arity) {
         return TRANSACTION.command(name, arity, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
-                .needs(Permission.LOGIN);
+                .needs(AccessRequirement.LOGIN);
     }
 
     private static void multi(Session session, Arguments arguments, ReplyWriter out) {

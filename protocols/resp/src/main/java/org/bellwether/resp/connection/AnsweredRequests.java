@@ -13,7 +13,7 @@ import org.bellwether.frontend.connections.RequestStatistics.Operation;
 import org.bellwether.frontend.security.User;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.resp.rights.Denial;
+import org.bellwether.resp.permissions.Denial;
 import org.bellwether.resp.statistics.AclLog.Refused;
 import org.bellwether.resp.statistics.ClientStatistics;
 
@@ -105,7 +105,7 @@ final class AnsweredRequests {
             case "NOPERM" -> {
                 var denial = Objects.requireNonNullElse(request.denial(),
                         Denial.ofCommand(command.name()));
-                yield command.rights().refusalOf(denial, session.access(), request.arguments())
+                yield command.permissions().refusalOf(denial, session.access(), request.arguments())
                         .inLog(context, session.user());
             }
             default -> null;

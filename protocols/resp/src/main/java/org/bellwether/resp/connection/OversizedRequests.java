@@ -75,7 +75,7 @@ final class OversizedRequests {
 
     private static boolean hasOnlyKeysAndValues(ServedCommand command) {
         return !command.spec().keys().isEmpty() && !command.is(CommandFlag.MOVABLEKEYS)
-                && command.rights().kind() != CommandKind.RESTORE;
+                && command.permissions().kind() != CommandKind.RESTORE;
     }
 
     private static Refusal.OverLimit excessOfUsual(ServedCommand command,
@@ -83,7 +83,7 @@ final class OversizedRequests {
             Limits limits) {
         int length = request.largeArgumentBytes();
         if (request.largeArgument() >= 0) {
-            boolean isPayload = command.rights().kind() == CommandKind.RESTORE
+            boolean isPayload = command.permissions().kind() == CommandKind.RESTORE
                     && request.largeArgument() > 1;
             if (command.spec().keys().isEmpty() || command.is(CommandFlag.MOVABLEKEYS) || isPayload)
                 return new Refusal.OverLimit("argument", length, limits.respArgumentBytesMax(),

@@ -157,7 +157,7 @@ public final class QueuedTransaction {
         var command = request.requireCommand();
         var denial = request.denial();
         if (denial != null) throw new CommandError(denial.error());
-        var kind = command.rights().kind();
+        var kind = command.permissions().kind();
         if (kind == CommandKind.FLUSHALL) request.session().requireFlushallAllowed();
         if (kind == CommandKind.FLUSHDB) request.session().requireFlushdbAllowed();
         if (request.scans() && Capability.SCANS_IN_TRANSACTIONS.isIn(server.store())) return;

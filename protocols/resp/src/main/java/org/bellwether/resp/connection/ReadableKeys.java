@@ -10,7 +10,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.security.Access;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.jspecify.annotations.Nullable;
 
 /// Collects one page of a scan for a user that may read only some keys. The caller reads the pages
@@ -39,7 +39,7 @@ public final class ReadableKeys {
     public Read.@Nullable Scan nextScan() {
         if (keys.size() == count || prefixes.isEmpty()) return null;
         var prefix = prefixes.getFirst();
-        askedCount = access.allowsAll(Right.READ, prefix)
+        askedCount = access.allowsAll(Permission.READ, prefix)
                 ? count - keys.size()
                 : Limits.SCAN_KEYS_MAX;
         return new Read.Scan(prefix, after, askedCount);
@@ -49,7 +49,7 @@ public final class ReadableKeys {
         for (int i = 0; i < page.keys().size() && keys.size() < count; i++) {
             var key = page.keys().get(i);
             after = key;
-            if (!access.allows(Right.READ, key)) continue;
+            if (!access.allows(Permission.READ, key)) continue;
             keys.add(key);
             types.add(page.types().get(i));
         }

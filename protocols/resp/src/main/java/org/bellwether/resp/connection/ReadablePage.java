@@ -5,7 +5,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 
 /// Reads one page of the selected database as if the store had only those that the client may read. Each prefix of the user is read by itself,
 /// so neither the page nor its cursor depends on other keys.
@@ -36,7 +36,7 @@ public final class ReadablePage implements Consumer<Outcome> {
 
     static void read(RespRequest request, PageSource source, Read.Scan scan,
             Consumer<? super Outcome> done) {
-        if (request.session().access().allowsAll(Right.READ, scan.prefix())) {
+        if (request.session().access().allowsAll(Permission.READ, scan.prefix())) {
             source.read(new Read.ScanDatabase(request.session().database(), scan), done);
         } else {
             new ReadablePage(request, source, scan, done).readOn(Revision.NONE);

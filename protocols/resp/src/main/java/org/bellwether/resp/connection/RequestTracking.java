@@ -11,7 +11,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.Watch;
 import org.bellwether.frontend.Capability;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.resp.pubsub.Tracking;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class RequestTracking {
     void trackReadsOf(List<RespRequest> requests) {
         var access = session.access();
         readKeys = requests.stream().filter(each -> each.denialBeforeStart() == null)
-                .flatMap(RespRequest::readKeys).filter(key -> access.hasPattern(Right.READ, key))
+                .flatMap(RespRequest::readKeys).filter(key -> access.hasPattern(Permission.READ, key))
                 .toList();
         tracking.onRead(readKeys);
     }

@@ -22,7 +22,7 @@ import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.rights.Denial;
+import org.bellwether.resp.permissions.Denial;
 import org.jspecify.annotations.Nullable;
 
 /// Carries one request to the store, and keeps the answer until the reply is written. The request
@@ -279,7 +279,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         if (why == null) return null;
         return new Outcome.Refused(command == null
                 ? why
-                : new Refusal.Forbidden(command.rights().describe(why).text()));
+                : new Refusal.Forbidden(command.permissions().describe(why).text()));
     }
 
     private boolean isLeaderless(Consistency consistency) {
@@ -358,7 +358,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     Denial denialBeforeStart() {
         return command == null
                 ? null
-                : command.rights().denialBeforeStart(session().access(), session(), arguments);
+                : command.permissions().denialBeforeStart(session().access(), session(), arguments);
     }
 
     public void answer(Reply reply) {

@@ -21,12 +21,13 @@ public interface ScriptContext extends CommandContext {
     /// Stops the script if one reply of this size is too much.
     void requireRoom(long replyBytes);
 
-    /// Reads a page of the selected database, with the script's own writes. It checks no rights.
+    /// Reads a page of the selected database, with the script's own writes. It checks no
+    /// permissions.
     ///
     /// @throws org.bellwether.redis.toolkit.CommandError if this script cannot list keys
     Result.TypedPage scan(Read.Scan scan);
 
-    /// Returns the number of keys, with the script's own writes. It checks no rights.
+    /// Returns the number of keys, with the script's own writes. It checks no permissions.
     long keyCount(int database);
 
     /// Returns the cursors of all scripts on this node. They belong to the event loop.

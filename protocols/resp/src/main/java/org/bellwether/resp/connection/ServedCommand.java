@@ -9,8 +9,8 @@ import org.bellwether.redis.command.CommandTable;
 import org.bellwether.redis.command.PlanContext;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.resp.rights.CommandRights;
-import org.bellwether.resp.rights.Denial;
+import org.bellwether.resp.permissions.CommandPermissions;
+import org.bellwether.resp.permissions.Denial;
 import org.jspecify.annotations.Nullable;
 
 /// A command as a connection runs it.
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// @param action null for a container that does nothing by itself
 /// @param inScript null if a script runs the action, or cannot call the command
 public record ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcommands,
-        @Nullable Action action, CommandRights rights,
+        @Nullable Action action, CommandPermissions permissions,
         Set<Trait> traits,
         Action.@Nullable ScriptAnswer inScript) implements CommandTable.Entry<ServedCommand> {
     public ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcommands,
-            @Nullable Action action, CommandRights rights, Set<Trait> traits) {
-        this(spec, subcommands, action, rights, traits, null);
+            @Nullable Action action, CommandPermissions permissions, Set<Trait> traits) {
+        this(spec, subcommands, action, permissions, traits, null);
     }
 
     /// How a command behaves in the states of a connection.
@@ -65,14 +65,14 @@ public record ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcom
 
     /// Returns why a user may not run the command; null if it may, and if the arguments are invalid.
     public @Nullable Denial denial(Access access, PlanContext context, Arguments arguments) {
-        var denial = rights.denialBeforeStart(access, context, arguments);
+        var denial = permissions.denialBeforeStart(access, context, arguments);
         if (denial != null || access.isAdmin()) return denial;
         var planner = Action.plannerOf(actionFor(arguments));
         if (planner == null)
-            return rights.refusedKey(access, arguments) == null ? null : Denial.KEYS;
+            return permissions.refusedKey(access, arguments) == null ? null : Denial.KEYS;
         try {
             var refusal = access.check(planner.plan(context, arguments).step());
-            return refusal == null ? null : rights.describe(refusal);
+            return refusal == null ? null : permissions.describe(refusal);
         } catch (CommandError invalid) {
             return null;
         }

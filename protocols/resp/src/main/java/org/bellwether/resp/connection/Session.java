@@ -23,9 +23,9 @@ import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.connection.RespConfig.Waiver;
+import org.bellwether.resp.permissions.OpenSentinel;
 import org.bellwether.resp.pubsub.Subscriptions;
 import org.bellwether.resp.pubsub.Tracking;
-import org.bellwether.resp.rights.OpenSentinel;
 import org.jspecify.annotations.Nullable;
 
 /// A client's settings on its connection, and the revisions that it has seen.
@@ -58,7 +58,7 @@ public final class Session implements CommandContext {
     /// Whether the first such command was `SENTINEL`, and a Sentinel has all later ones too.
     private boolean beganAsSentinel;
     private Login login;
-    /// The rights of the login. Each request reads them, so they are kept here.
+    /// The permissions of the login. Each request reads them, so they are kept here.
     private Access access;
     private long strangerSinceNanos = openedNanos;
     /// Whether the client has sent a request of [OpenSentinel], and so may stay without a login.
@@ -341,9 +341,10 @@ public final class Session implements CommandContext {
         connection.setLimits(isAuthenticated());
     }
 
-    /// Called when the cluster's security settings have changed. A client that receives messages is disconnected if its
-    /// rights have changed, because it would wait for messages that do not come any more. It can subscribe again. A connection
-    /// without TLS ends when the cluster requires TLS.
+    /// Called when the cluster's security settings have changed. A client that receives messages is
+    /// disconnected if its permissions have changed, because it would wait for messages that do not
+    /// come any more. It can subscribe again. A connection without TLS ends when the cluster
+    /// requires TLS.
     void onSecurityChanged() {
         var before = access;
         if (login == Login.OPEN && server.security().requiresLogin()) {

@@ -74,8 +74,8 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
 
     private void publish(int database, Bytes key, String name, BiConsumer<Bytes, Bytes> to) {
         var event = bytes(name);
-        if (has('K')) to.accept(joined(ChannelRights.KEYSPACE.get(database), key), event);
-        if (has('E')) to.accept(joined(ChannelRights.KEYEVENT.get(database), event), key);
+        if (has('K')) to.accept(joined(ChannelPermissions.KEYSPACE.get(database), key), event);
+        if (has('E')) to.accept(joined(ChannelPermissions.KEYEVENT.get(database), event), key);
     }
 
     /// Like Redis, publishes no events when all keys are deleted at once.

@@ -230,8 +230,8 @@ public final class Subscriptions implements Channels.Subscriber {
     public void receive(@Nullable Bytes pattern, Bytes to, Bytes message) {
         var channel = ShardChannels.nameOf(to);
         var access = connection.login().access().ofRedis();
-        if (!ChannelRights.mayReceive(access, channel, message)
-                || ChannelRights.isBeyondSentinel(access, pattern, to))
+        if (!ChannelPermissions.mayReceive(access, channel, message)
+                || ChannelPermissions.isBeyondSentinel(access, pattern, to))
             return;
         if (!connection.reserveMessage((long) channel.length() + message.length())) return;
         connection.push(out -> {

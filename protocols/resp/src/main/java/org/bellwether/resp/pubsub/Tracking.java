@@ -11,7 +11,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -258,7 +258,7 @@ public final class Tracking {
     /// Called for each change while the client tracks prefixes.
     void onChanged(KeyEvent event) {
         var key = event.key();
-        if (options == null || !connection.login().access().ofRedis().allows(Right.READ, key))
+        if (options == null || !connection.login().access().ofRedis().allows(Permission.READ, key))
             return;
         for (var prefix : options.prefixes()) {
             if (!startsWith(key, prefix)) continue;

@@ -25,7 +25,7 @@ import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow;
 
 /// `FUNCTION`: loads, lists and removes libraries of functions.
@@ -58,7 +58,7 @@ public final class FunctionCommands {
                 question("list", -2, NOSCRIPT).exclusive(withMemory(this::list))
                         .tips("nondeterministic_output_order").cost(PER_FUNCTION)
                         .since(SINCE, "Returns the libraries and their functions."),
-                change("load", -3, WRITE, DENYOOM, NOSCRIPT).needs(Permission.ANY_WRITE)
+                change("load", -3, WRITE, DENYOOM, NOSCRIPT).needs(AccessRequirement.ANY_WRITE)
                         .exclusive(this::load).cost(PER_BYTE)
                         .since(SINCE, "Stores a library on all nodes."),
                 change("restore", -3, WRITE, DENYOOM, NOSCRIPT).exclusive(this::restore)
@@ -70,12 +70,12 @@ public final class FunctionCommands {
     }
 
     private static CommandRow question(String name, int arity, CommandFlag... flags) {
-        return SCRIPTING.command("function|" + name, arity, flags).needs(Permission.LOGIN);
+        return SCRIPTING.command("function|" + name, arity, flags).needs(AccessRequirement.LOGIN);
     }
 
     private static CommandRow change(String name, int arity, CommandFlag... flags) {
         return SCRIPTING.command("function|" + name, arity, flags).tips(ALL_SHARDS, ALL_SUCCEEDED)
-                .needs(Permission.ADMIN);
+                .needs(AccessRequirement.ADMIN);
     }
 
     private static CommandError wrongArguments(Arguments arguments) {
@@ -103,8 +103,8 @@ public final class FunctionCommands {
             var old = libraries.named(name);
             if (old == null) return;
             if (!replaces) throw new CommandError("ERR Library '" + name + "' already exists");
-            // Other users run this code with their rights. Applications often load the same code at
-            // each start.
+            // Other users run this code with their permissions. Applications often load the same
+            // code at each start.
             if (!isAdmin && !old.code().equals(arguments.bytes(last)))
                 throw new CommandError("NOPERM only an administrator may replace a library");
         };

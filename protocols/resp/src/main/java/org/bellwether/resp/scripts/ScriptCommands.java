@@ -23,7 +23,7 @@ import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.scripts.EvalCommand.Source;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
@@ -82,28 +82,28 @@ public final class ScriptCommands {
 
     private List<ServedCommand> subcommands() {
         return List.of(
-                SCRIPTING.command("script|debug", 3, NOSCRIPT).needs(Permission.LOGIN)
+                SCRIPTING.command("script|debug", 3, NOSCRIPT).needs(AccessRequirement.LOGIN)
                         .immediate(ScriptCommands::debug)
                         .since("3.2.0", "Accepts only NO; there is no debugger."),
-                SCRIPTING.command("script|exists", -3, NOSCRIPT).needs(Permission.LOGIN)
+                SCRIPTING.command("script|exists", -3, NOSCRIPT).needs(AccessRequirement.LOGIN)
                         .exclusive(whenCaughtUp(this::exists), this::exists)
                         .tips(ALL_SHARDS, "response_policy:agg_logical_and")
                         .cost("O(N) where N is the number of scripts given.")
                         .since("2.6.0", "Returns which of the scripts this node knows."),
                 SCRIPTING.command("script|flush", -2, NOSCRIPT).tips(ALL_NODES, ALL_SUCCEEDED)
-                        .needs(Permission.ADMIN).exclusive(this::flush)
+                        .needs(AccessRequirement.ADMIN).exclusive(this::flush)
                         .cost("O(N) where N is the number of scripts.")
                         .since("2.6.0", "Removes all scripts from all nodes."),
                 kill("script|kill", "2.6.0"),
                 SCRIPTING.command(LOAD, 3, NOSCRIPT, STALE).tips(ALL_NODES, ALL_SUCCEEDED)
-                        .needs(Permission.LOGIN).exclusive(this::load, this::loadInTransaction)
+                        .needs(AccessRequirement.LOGIN).exclusive(this::load, this::loadInTransaction)
                         .cost(PER_BYTE).since("2.6.0", "Stores a script on all nodes."));
     }
 
     /// A transaction is a write, so it runs when no script does.
     static ServedCommand kill(String name, String since) {
         return SCRIPTING.command(name, 2, NOSCRIPT, ALLOW_BUSY)
-                .tips(ALL_SHARDS, "response_policy:one_succeeded").needs(Permission.LOGIN)
+                .tips(ALL_SHARDS, "response_policy:one_succeeded").needs(AccessRequirement.LOGIN)
                 .exclusive(ScriptCommands::kill, (_, _, out) -> out.error(NOT_BUSY))
                 .since(since, "Stops the script that the leader is running, and drops its writes.");
     }

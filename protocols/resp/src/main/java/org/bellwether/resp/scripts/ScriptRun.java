@@ -29,11 +29,11 @@ import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.ScriptContext;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.WatchedKey;
-import org.bellwether.resp.rights.Denial;
+import org.bellwether.resp.permissions.Denial;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a script. It performs Redis commands on the [Draft], through the same rows of the
-/// command table as a connection does, and checks each against the rights of the user.
+/// command table as a connection does, and checks each against the permissions of the user.
 ///
 /// The run may be on another thread than the event loop, so it uses the node only through
 /// [#withLoop].
@@ -220,7 +220,7 @@ final class ScriptRun implements ScriptContext {
         if (!command.spec().accepts(arguments.count()))
             throw new CommandError("ERR Wrong number of args calling Redis command from script");
         if (command.is(CommandFlag.NOSCRIPT)) throw new CommandError(NOT_ALLOWED);
-        var denial = command.rights().denialBeforeStart(access, this, arguments);
+        var denial = command.permissions().denialBeforeStart(access, this, arguments);
         if (denial != null) throw denied(denial, command, arguments);
         var node = host.node();
         if (node != null && node.monitors().isActive()) withLoop(() -> {
@@ -269,7 +269,7 @@ final class ScriptRun implements ScriptContext {
         if (command == null) return null;
         if (command.spec().accepts(arguments.count()))
             return command.denial(access, this, arguments) == null;
-        return command.rights().allowsCommand(access);
+        return command.permissions().allowsCommand(access);
     }
 
     private Outcome perform(Step step, ServedCommand command) {
@@ -293,7 +293,7 @@ final class ScriptRun implements ScriptContext {
     }
 
     private CommandError denied(Denial denial, ServedCommand command, Arguments arguments) {
-        var refused = command.rights().refusalOf(denial, access, arguments).inLog("lua", user);
+        var refused = command.permissions().refusalOf(denial, access, arguments).inLog("lua", user);
         var node = host.node();
         if (node != null) withLoop(() -> {
             node.statistics().aclLog().add(refused, "");

@@ -96,7 +96,7 @@ public final class ScriptRunner implements ProgramRunner {
         var command = host.commands().find(arguments);
         var refusal = host.commands().refusal(command, arguments);
         if (command == null || refusal != null) throw new CommandError(String.valueOf(refusal));
-        var denial = command.rights().denialBeforeStart(run.access(), run, arguments);
+        var denial = command.permissions().denialBeforeStart(run.access(), run, arguments);
         if (denial != null) throw new CommandError(denial.error());
         if (!(command.action() instanceof Action.RunsScript(EvalCommand eval))) {
             run.performQueued(command, arguments, out);

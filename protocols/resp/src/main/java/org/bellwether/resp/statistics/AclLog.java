@@ -9,8 +9,8 @@ import java.util.Map;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 
-/// The latest requests and logins that were refused for lack of a right, the newest first. Repeated
-/// ones share an entry.
+/// The latest requests and logins that were refused for lack of a permission, the newest first.
+/// Repeated ones share an entry.
 public final class AclLog {
     private static final long REPEAT_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final int COMPARED_MAX = 10;

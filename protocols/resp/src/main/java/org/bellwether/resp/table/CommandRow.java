@@ -11,8 +11,8 @@ import org.bellwether.redis.command.SpecBuilder;
 import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
-import org.bellwether.resp.rights.CommandRights;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.permissions.CommandPermissions;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a command that needs the connection, the node or the cluster. [#since] completes it. The
@@ -22,7 +22,7 @@ public final class CommandRow extends SpecBuilder<CommandRow> {
     private final List<ServedCommand> subcommands = new ArrayList<>();
     private @Nullable Action action;
     private Action.@Nullable ScriptAnswer inScript;
-    private @Nullable Permission permission;
+    private @Nullable AccessRequirement requirement;
 
     private CommandRow(String group, String name, int arity, CommandFlag... flags) {
         super(group, name, arity, flags);
@@ -42,8 +42,8 @@ public final class CommandRow extends SpecBuilder<CommandRow> {
     }
 
     /// Sets what a user must be allowed.
-    public CommandRow needs(Permission permission) {
-        this.permission = permission;
+    public CommandRow needs(AccessRequirement requirement) {
+        this.requirement = requirement;
         return this;
     }
 
@@ -69,7 +69,7 @@ public final class CommandRow extends SpecBuilder<CommandRow> {
     }
 
     public CommandRow runsScript(Action.ScriptStarter starter) {
-        permission = Permission.KEYS;
+        requirement = AccessRequirement.KEYS;
         action = new Action.RunsScript(starter);
         return this;
     }
@@ -96,10 +96,10 @@ public final class CommandRow extends SpecBuilder<CommandRow> {
     /// @throws IllegalStateException if the row does not say what a user must be allowed
     public ServedCommand since(String version, String summary) {
         var spec = spec(version, summary, !subcommands.isEmpty());
-        if (permission == null && action != null)
+        if (requirement == null && action != null)
             throw new IllegalStateException("the command " + spec.name() + " states no permission");
         return new ServedCommand(spec, HelpCommand.after(subcommands, spec), action,
-                new CommandRights(spec, permission == null ? Permission.LOGIN : permission),
+                new CommandPermissions(spec, requirement == null ? AccessRequirement.LOGIN : requirement),
                 traits, inScript);
     }
 }

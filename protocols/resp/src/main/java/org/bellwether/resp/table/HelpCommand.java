@@ -8,8 +8,8 @@ import org.bellwether.redis.command.CommandNames;
 import org.bellwether.redis.command.CommandSpec;
 import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.rights.CommandRights;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.permissions.CommandPermissions;
 
 /// The subcommand `HELP`, which every command with subcommands has.
 final class HelpCommand {
@@ -25,7 +25,7 @@ final class HelpCommand {
                 new Action.Immediate((_, _, out) -> {
                     out.array(lines.size());
                     lines.forEach(out::simpleString);
-                }), new CommandRights(spec, Permission.LOGIN), Set.of()));
+                }), new CommandPermissions(spec, AccessRequirement.LOGIN), Set.of()));
         return new CommandNames<>(all);
     }
 

@@ -8,8 +8,8 @@ import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.rights.CommandRights;
-import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.permissions.CommandPermissions;
 
 /// The commands of the module `redis`, as a connection runs them: each is one request to the store.
 public final class StoreCommands {
@@ -33,7 +33,7 @@ public final class StoreCommands {
                 definition.subcommands().list().stream().map(each -> served(each, List.of())),
                 more.stream().filter(each -> each.name().startsWith(spec.name() + "|"))).toList();
         return new ServedCommand(spec, HelpCommand.after(subcommands, spec), action,
-                new CommandRights(spec, action == null ? Permission.LOGIN : Permission.KEYS),
+                new CommandPermissions(spec, action == null ? AccessRequirement.LOGIN : AccessRequirement.KEYS),
                 Set.of());
     }
 }

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The queues only decide when a call is tried. The log decides its result, as for any other write.
 ///
-/// Only a call's own node knows its user, and ends the call when that user loses the right. So the
-/// leader performs a call only if its offer was made under the present security settings, to a node
-/// whose log had them. [WaitingPops] applies these settings before it accepts the offer.
+/// Only a call's own node knows its user, and ends the call when that user loses the permission. So
+/// the leader performs a call only if its offer was made under the present security settings, to a
+/// node whose log had them. [WaitingPops] applies these settings before it accepts the offer.
 final class WaitQueues {
     private static final String STREAM_IS_GONE = "UNBLOCKED the stream key no longer exists";
     private static final String GROUP_IS_GONE = "NOGROUP the consumer group this client was"

@@ -8,8 +8,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
-/// A command as `COMMAND INFO` and `COMMAND DOCS` describe it. The rights that it needs follow from
-/// its categories and its keys.
+/// A command as `COMMAND INFO` and `COMMAND DOCS` describe it. The permissions that it needs follow
+/// from its categories and its keys.
 ///
 /// @param name        lower case; `container|name` for a subcommand
 /// @param arity       number of arguments, names included; if negative, the minimum

@@ -2,7 +2,7 @@ package org.bellwether.redis.command;
 
 import java.util.List;
 
-/// Commands with a common group in `COMMAND DOCS`, and common categories of rights.
+/// Commands with a common group in `COMMAND DOCS`, and common categories of permissions.
 public record Family(String group, AclCategory... categories) {
     public static final Family KEY = new Family("generic", AclCategory.KEYSPACE);
     public static final Family STRING = new Family("string", AclCategory.STRING);

@@ -1,13 +1,14 @@
-package org.bellwether.resp.rights;
+package org.bellwether.resp.permissions;
 
 import org.bellwether.api.Bytes;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.resp.pubsub.ChannelRights;
+import org.bellwether.resp.pubsub.ChannelPermissions;
 import org.jspecify.annotations.Nullable;
 
-/// The right that a user needs before a command starts. Its requests to the store are checked in any case.
-public enum Permission {
+/// What a command requires of its user before it starts. Its requests to the store are checked in
+/// any case.
+public enum AccessRequirement {
     /// Every client that has logged in may use the command. It tells nothing of keys.
     LOGIN,
     /// Only the requests to the store are checked.
@@ -28,11 +29,11 @@ public enum Permission {
     public Bytes refusedChannel(Access access, Arguments arguments) {
         if (this == LOGIN || this == KEYS || this == ANY_WRITE || this == ADMIN) return null;
         if (this == CHANNEL)
-            return ChannelRights.mayPublish(access, arguments.bytes(1)) ? null : arguments.bytes(1);
+            return ChannelPermissions.mayPublish(access, arguments.bytes(1)) ? null : arguments.bytes(1);
         for (var name : arguments.allBytes()) {
             boolean isAllowed = this == PATTERNS
-                    ? ChannelRights.maySubscribeToPattern(access, name)
-                    : ChannelRights.maySubscribe(access, name);
+                    ? ChannelPermissions.maySubscribeToPattern(access, name)
+                    : ChannelPermissions.maySubscribe(access, name);
             if (!isAllowed) return name;
         }
         return null;
@@ -41,6 +42,6 @@ public enum Permission {
     /// Whether the request subscribes only to the events of Sentinel, which every user may.
     boolean subscribesToSentinel(Arguments arguments) {
         return (this == CHANNELS || this == PATTERNS)
-                && arguments.allBytes().stream().allMatch(ChannelRights::isForSentinel);
+                && arguments.allBytes().stream().allMatch(ChannelPermissions::isForSentinel);
     }
 }

@@ -1,4 +1,4 @@
-package org.bellwether.resp.rights;
+package org.bellwether.resp.permissions;
 
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -9,7 +9,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.CommandRule;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.glob.Glob;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every user may follow the events of Sentinel, because its client could not find a new leader otherwise. Client libraries
 /// subscribe to many names for that, and Lettuce to `*`. These subscriptions are accepted, and each message is checked instead.
-public final class ChannelRights {
+public final class ChannelPermissions {
     /// How the channels of keyspace events begin, by database.
     static final List<Bytes> KEYSPACE = perDatabase("__keyspace@");
     static final List<Bytes> KEYEVENT = perDatabase("__keyevent@");
@@ -34,7 +34,7 @@ public final class ChannelRights {
     private static final Set<String> OF_PSUBSCRIBE = Set.of(CommandRule.ALL, "@pubsub", "@slow",
             "psubscribe");
 
-    private ChannelRights() {}
+    private ChannelPermissions() {}
 
     private static List<Bytes> perDatabase(String start) {
         return IntStream.range(0, Limits.DATABASES)
@@ -60,27 +60,27 @@ public final class ChannelRights {
 
     /// An event of Sentinel sends the clients of all users to another address, so only administrators may publish one.
     public static boolean mayPublish(Access access, Bytes channel) {
-        return access.allows(Right.CHANNEL, channel)
+        return access.allows(Permission.CHANNEL, channel)
                 && (access.isAdmin() || !SENTINEL_EVENTS.contains(channel));
     }
 
     public static boolean maySubscribe(Access access, Bytes channel) {
-        return access.allows(Right.CHANNEL, channel) || isForSentinel(channel);
+        return access.allows(Permission.CHANNEL, channel) || isForSentinel(channel);
     }
 
     public static boolean maySubscribeToPattern(Access access, Bytes pattern) {
-        if (access.allows(Right.CHANNEL, Bytes.EMPTY) || isForSentinel(pattern)
+        if (access.allows(Permission.CHANNEL, Bytes.EMPTY) || isForSentinel(pattern)
                 || access.hasChannelPattern(pattern))
             return true;
         var glob = Glob.compile(pattern.array());
-        return glob != null && access.allowsAll(Right.CHANNEL, glob.prefix());
+        return glob != null && access.allowsAll(Permission.CHANNEL, glob.prefix());
     }
 
     /// Whether the user may know that the channel exists. The name of a keyspace channel contains a key.
     public static boolean maySee(Access access, Bytes channel) {
-        if (!access.allows(Right.CHANNEL, channel)) return SENTINEL_EVENTS.contains(channel);
+        if (!access.allows(Permission.CHANNEL, channel)) return SENTINEL_EVENTS.contains(channel);
         int keyAt = access.isAdmin() ? 0 : prefixLength(channel, KEYSPACE);
-        return keyAt == 0 || access.allows(Right.READ,
+        return keyAt == 0 || access.allows(Permission.READ,
                 Bytes.wrap(Arrays.copyOfRange(channel.array(), keyAt, channel.length())));
     }
 
@@ -95,6 +95,6 @@ public final class ChannelRights {
     /// The message on a keyevent channel is a key.
     static boolean mayReceive(Access access, Bytes channel, Bytes message) {
         return maySee(access, channel)
-                && (prefixLength(channel, KEYEVENT) == 0 || access.allows(Right.READ, message));
+                && (prefixLength(channel, KEYEVENT) == 0 || access.allows(Permission.READ, message));
     }
 }

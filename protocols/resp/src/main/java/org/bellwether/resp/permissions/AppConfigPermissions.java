@@ -1,19 +1,19 @@
-package org.bellwether.resp.rights;
+package org.bellwether.resp.permissions;
 
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.CommandKind;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.command.CommandSpec;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
 /// The commands that [Setting#ALLOW_APP_CONFIG] opens to applications. No parameter holds a
 /// secret, but some name prefixes of keys, so the user needs all keys.
-final class AppConfigRights {
-    private AppConfigRights() {}
+final class AppConfigPermissions {
+    private AppConfigPermissions() {}
 
     /// Whether the setting decides on this request.
     static boolean covers(CommandSpec spec, Access access, Arguments arguments) {
@@ -34,7 +34,7 @@ final class AppConfigRights {
         if (!settings.isOn(Setting.ALLOW_APP_CONFIG) || !hasAllKeys(access)) return denial;
         boolean isHarmless = switch (spec.name()) {
             case "script|flush" -> access.allows(CommandKind.SCRIPTING);
-            case "slowlog|get", "slowlog|len" -> access.allowsAll(Right.CHANNEL, Bytes.EMPTY);
+            case "slowlog|get", "slowlog|len" -> access.allowsAll(Permission.CHANNEL, Bytes.EMPTY);
             default -> false;
         };
         if (isHarmless) return null;
@@ -43,8 +43,8 @@ final class AppConfigRights {
     }
 
     private static boolean hasAllKeys(Access access) {
-        return access.allowsAll(Right.READ, Bytes.EMPTY)
-                && access.allowsAll(Right.WRITE, Bytes.EMPTY) && !isRestricted(access);
+        return access.allowsAll(Permission.READ, Bytes.EMPTY)
+                && access.allowsAll(Permission.WRITE, Bytes.EMPTY) && !isRestricted(access);
     }
 
     /// The setting does not override `ACL SETUSER`. The rule `-@dangerous`, which includes `CONFIG`,

@@ -1,7 +1,7 @@
 package org.bellwether.frontend.security;
 
 /// An operation that a user can be allowed. A [Rule] limits it to certain keys.
-public enum Right {
+public enum Permission {
     /// Read keys.
     READ,
     /// Change and delete keys.
@@ -13,7 +13,7 @@ public enum Right {
     /// Everything, with every key and channel: the cluster, its users, backups. Has no prefix.
     ADMIN;
 
-    /// Whether the right is limited to names with a prefix.
+    /// Whether the permission is limited to names with a prefix.
     public boolean hasPrefix() {
         return this == READ || this == WRITE || this == CHANNEL;
     }

@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
@@ -24,10 +24,10 @@ import org.bellwether.frontend.tls.Certificates;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every route, asked with every right. A new route fails until it has a line here.
-class RouteRightsTest {
+/// Every route, asked with every permission. A new route fails until it has a line here.
+class RoutePermissionsTest {
     private static final String STRANGER = "stranger";
-    /// Has every right of a key or channel, but for another prefix.
+    /// Has every permission of a key or channel, but for another prefix.
     private static final String NEIGHBOUR = "neighbour";
     private static final Set<String> USERS = Set.of("read", "write", "channel", "metrics", "admin",
             NEIGHBOUR);
@@ -52,7 +52,7 @@ class RouteRightsTest {
         allow(READERS, "?prefix=app:", "GET /v1/keys");
         allow(READERS, "?key=app:k", "GET /v1/keys/contents");
         allow(WRITERS, "?key=app:k", "POST /v1/keys/contents", "DELETE /v1/keys/contents");
-        // A transaction without a body is malformed; CoordinationHttpTest tries its rights.
+        // A transaction without a body is malformed; CoordinationHttpTest tries its permissions.
         allow(USERS, "", "POST /v1/txn", "POST /v1/batch");
         allow(READERS, "?prefix=app:&from=1", "GET /v1/watch");
         allow(WRITERS, "app:n?op=append", "POST /v1/kv/");
@@ -90,10 +90,10 @@ class RouteRightsTest {
     private static SecuritySettings settings() {
         var users = new ArrayList<User>();
         var others = new ArrayList<Rule>();
-        for (var right : Right.values()) {
-            users.add(LoginHttpTest.user(right.name().toLowerCase(Locale.ROOT),
-                    new Rule(right, right.hasPrefix() ? Bytes.utf8("app:") : Bytes.EMPTY)));
-            if (right.hasPrefix()) others.add(new Rule(right, Bytes.utf8("other:")));
+        for (var permission : Permission.values()) {
+            users.add(LoginHttpTest.user(permission.name().toLowerCase(Locale.ROOT),
+                    new Rule(permission, permission.hasPrefix() ? Bytes.utf8("app:") : Bytes.EMPTY)));
+            if (permission.hasPrefix()) others.add(new Rule(permission, Bytes.utf8("other:")));
         }
         users.add(LoginHttpTest.user(NEIGHBOUR, others.toArray(Rule[]::new)));
         assertEquals(USERS, users.stream().map(User::name).collect(Collectors.toSet()));

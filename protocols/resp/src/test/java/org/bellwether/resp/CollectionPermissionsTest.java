@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.commands.AllCommands;
@@ -21,12 +21,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The rights that the commands on collections need for each of their keys.
+/// The permissions that the commands on collections need for each of their keys.
 @Timeout(60)
-class CollectionRightsTest extends FakeNodeFixture {
+class CollectionPermissionsTest extends FakeNodeFixture {
 
     /// A key `R` is read, `W` is written, and `B` is both.
-    static final List<String> REQUESTS = CommandRightsTest
+    static final List<String> REQUESTS = CommandPermissionsTest
             .split("""
                     hdel W f, hexists R f, hexpire W 9 fields 1 f, hexpireat W 9 fields 1 f,
                     hexpiretime R fields 1 f, hget R f, hgetall R, hgetdel B fields 1 f,
@@ -69,7 +69,7 @@ class CollectionRightsTest extends FakeNodeFixture {
                     sort R by store alpha, sort R get store store W, sort R store store store W""");
 
     private static final CommandTable<ServedCommand> TABLE = AllCommands.table();
-    /// For each kind of key, the keys for which the user has too few rights.
+    /// For each kind of key, the keys for which the user has too few permissions.
     private static final Map<String, List<String>> WEAKER = Map.of("R", List.of("W"), "W",
             List.of("R"), "B", List.of("R", "W"));
 
@@ -79,8 +79,8 @@ class CollectionRightsTest extends FakeNodeFixture {
 
     @BeforeEach
     void logIn() throws Exception {
-        node.set(UsersTest.with(ADMIN, user("tried", rule(Right.READ, "R"), rule(Right.WRITE, "W"),
-                rule(Right.READ, "B"), rule(Right.WRITE, "B"))));
+        node.set(UsersTest.with(ADMIN, user("tried", rule(Permission.READ, "R"), rule(Permission.WRITE, "W"),
+                rule(Permission.READ, "B"), rule(Permission.WRITE, "B"))));
         assertEquals("+OK", client.say("AUTH admin pw"));
     }
 
@@ -92,7 +92,7 @@ class CollectionRightsTest extends FakeNodeFixture {
     }
 
     @Test
-    void eachKeyNeedsExactlyItsRights_andIsKnownToTheRow() throws Exception {
+    void eachKeyNeedsExactlyItsPermissions_andIsKnownToTheRow() throws Exception {
         for (var request : REQUESTS) {
             assertEquals("+OK", client.say("ACL DRYRUN tried " + request), request);
             var words = request.split(" ", -1);
@@ -114,7 +114,7 @@ class CollectionRightsTest extends FakeNodeFixture {
     }
 
     @Test
-    void patternsOfSortNeedAllKeys_andRightsHoldInEveryDatabase() throws Exception {
+    void patternsOfSortNeedAllKeys_andPermissionsHoldInEveryDatabase() throws Exception {
         client.say("AUTH tried pw");
         client.say("SELECT 3");
         for (var line : List.of("SORT R BY R*", "SORT_RO R GET R*->f", "HGET W f", "GET W",

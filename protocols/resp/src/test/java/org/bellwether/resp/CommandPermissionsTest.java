@@ -12,18 +12,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.resp.commands.CommandTableTest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Runs every command of the table with every set of rights. A new command needs a line here, or in [CollectionRightsTest].
+/// Runs every command of the table with every set of permissions. A new command needs a line here,
+/// or in [CollectionPermissionsTest].
 @Timeout(120)
-class CommandRightsTest extends FakeNodeFixture {
-    /// Requests by the rights that they need. Their keys and channels begin with `k`.
-    static final Map<Set<Right>, String> REQUESTS = Map.of(Set.of(),
+class CommandPermissionsTest extends FakeNodeFixture {
+    /// Requests by the permissions that they need. Their keys and channels begin with `k`.
+    static final Map<Set<Permission>, String> REQUESTS = Map.of(Set.of(),
             """
                     acl cat, acl genpass, acl whoami, asking, client caching yes, client getname,
                     client getredir, client id, client info, client no-touch on, client reads,
@@ -45,28 +46,28 @@ class CommandRightsTest extends FakeNodeFixture {
                     script kill, script load return(1), client list, cluster myshardid, lastsave,
                     command getkeysandflags get k, memory stats, module help, module list, sunsubscribe,
                     xgroup help, xinfo help, import help""",
-            Set.of(Right.READ), """
+            Set.of(Permission.READ), """
                     exists k, expiretime k, get k, getex k, getrange k 0 1, memory usage k,
                     mget k k2, object encoding k, object freq k, object idletime k,
                     object revision k,
                     object refcount k, pexpiretime k, pttl k, strlen k, touch k, ttl k, type k,
                     watch k, hget k f, substr k 0 1, digest k,
                     eval_ro return(1) 1 k, evalsha_ro x 1 k, fcall_ro f 1 k""",
-            Set.of(Right.WRITE), """
+            Set.of(Permission.WRITE), """
                     append k 1, del k k2, delex k, expire k 99, expireat k 9999999999,
                     mset k 1 k2 2, msetnx k 1, persist k, pexpire k 99999,
                     pexpireat k 9999999999999, psetex k 99999 1, set k 1, set k 1 nx, setex k 99 1,
                     setnx k 1, hset k f 1, setrange k 0 1, unlink k, msetex 1 k 1""",
-            Set.of(Right.READ, Right.WRITE),
+            Set.of(Permission.READ, Permission.WRITE),
             """
                     copy k k2, decr k, decrby k 1, delex k ifeq 1, delifeq k 1, getdel k,
                     getex k persist, getset k 1, incr k, incrby k 1, incrbyfloat k 1, rename k k2,
                     renamenx k k2, set k 1 get, set k 1 ifeq 1, eval return(1) 1 k, evalsha x 1 k,
                     fcall f 1 k, increx k, delex k ifdne 0123456789abcdef, set k 1 ifdne 0123456789abcdef,
                     lpop k, move k 1, copy k k2 db 1""",
-            Set.of(Right.CHANNEL),
+            Set.of(Permission.CHANNEL),
             "psubscribe k*, publish k m, subscribe k, spublish k m, ssubscribe k",
-            Set.of(Right.ADMIN),
+            Set.of(Permission.ADMIN),
             """
                     bgsave, acl deluser x, acl dryrun admin ping, acl getuser admin, acl list, acl load,
                     acl log, acl save, acl setuser admin, acl users, client kill id 999999,
@@ -78,21 +79,21 @@ class CommandRightsTest extends FakeNodeFixture {
                     slaveof x 1, slowlog get, slowlog len, slowlog reset, script flush,
                     function delete x, function flush, function restore x,
                     import apply x y, import state, psync ? -1, replconf capa eof, sync""");
-    /// These need their right for all keys.
-    private static final Map<String, Right> ON_ALL_KEYS = Map.of("dbsize", Right.READ, "flushall",
-            Right.WRITE, "flushdb", Right.WRITE, "swapdb 0 1", Right.WRITE);
+    /// These need their permission for all keys.
+    private static final Map<String, Permission> ON_ALL_KEYS = Map.of("dbsize", Permission.READ, "flushall",
+            Permission.WRITE, "flushdb", Permission.WRITE, "swapdb 0 1", Permission.WRITE);
     private static final List<String> BEFORE_LOGIN = List.of("auth admin pw",
             "hello 2 auth admin pw", "quit", "reset");
 
-    /// The keys for which a user must have the rights.
+    /// The keys for which a user must have the permissions.
     private enum Scope {
         NAMED, ALL, ANY
     }
 
-    private record Case(String request, Set<Right> needed, Scope scope) {
-        boolean isAllowed(Set<Right> rights, String prefix) {
-            if (rights.contains(Right.ADMIN) || needed.isEmpty()) return true;
-            return rights.containsAll(needed)
+    private record Case(String request, Set<Permission> needed, Scope scope) {
+        boolean isAllowed(Set<Permission> permissions, String prefix) {
+            if (permissions.contains(Permission.ADMIN) || needed.isEmpty()) return true;
+            return permissions.containsAll(needed)
                     && (prefix.isEmpty() || scope == Scope.ANY
                             || prefix.equals("k") && scope == Scope.NAMED);
         }
@@ -107,8 +108,8 @@ class CommandRightsTest extends FakeNodeFixture {
         REQUESTS.forEach((needed, requests) -> split(requests)
                 .forEach(request -> cases.add(new Case(request, needed, Scope.NAMED))));
         ON_ALL_KEYS.forEach(
-                (request, right) -> cases.add(new Case(request, Set.of(right), Scope.ALL)));
-        cases.add(new Case("function load x", Set.of(Right.WRITE), Scope.ANY));
+                (request, permission) -> cases.add(new Case(request, Set.of(permission), Scope.ALL)));
+        cases.add(new Case("function load x", Set.of(Permission.WRITE), Scope.ANY));
         BEFORE_LOGIN.forEach(request -> cases.add(new Case(request, Set.of(), Scope.NAMED)));
         cases.sort((one, other) -> one.request.compareTo(other.request));
         return cases;
@@ -124,8 +125,8 @@ class CommandRightsTest extends FakeNodeFixture {
             if (words.length == 1 || !missing.remove(words[0] + "|" + words[1]))
                 missing.remove(words[0]);
         }
-        CollectionRightsTest.REQUESTS
-                .forEach(each -> missing.remove(CollectionRightsTest.row(each).name()));
+        CollectionPermissionsTest.REQUESTS
+                .forEach(each -> missing.remove(CollectionPermissionsTest.row(each).name()));
         assertEquals(Set.of(), missing);
     }
 
@@ -141,24 +142,24 @@ class CommandRightsTest extends FakeNodeFixture {
     }
 
     @Test
-    void commandRunsExactlyWithItsRights() throws Exception {
-        var sets = new ArrayList<Set<Right>>(List.of(Set.of(), Set.of(Right.READ, Right.WRITE),
-                EnumSet.complementOf(EnumSet.of(Right.ADMIN))));
-        for (var right : Right.values())
-            sets.add(Set.of(right));
+    void commandRunsExactlyWithItsPermissions() throws Exception {
+        var sets = new ArrayList<Set<Permission>>(List.of(Set.of(), Set.of(Permission.READ, Permission.WRITE),
+                EnumSet.complementOf(EnumSet.of(Permission.ADMIN))));
+        for (var permission : Permission.values())
+            sets.add(Set.of(permission));
         var wrong = new TreeMap<String, Object>();
-        for (var rights : sets) {
-            boolean hasPrefixes = rights.stream().anyMatch(Right::hasPrefix);
+        for (var permissions : sets) {
+            boolean hasPrefixes = permissions.stream().anyMatch(Permission::hasPrefix);
             for (var prefix : hasPrefixes ? List.of("", "k", "other") : List.of("")) {
-                var rules = rights.stream()
-                        .map(right -> rule(right, right.hasPrefix() ? prefix : ""))
+                var rules = permissions.stream()
+                        .map(permission -> rule(permission, permission.hasPrefix() ? prefix : ""))
                         .toArray(Rule[]::new);
                 node.set(UsersTest.with(UsersTest.ADMIN, user("tried", rules)));
                 for (var each : cases()) {
                     var reply = run(each.request);
-                    if (reply.startsWith("-NOPERM") == each.isAllowed(rights, prefix)
+                    if (reply.startsWith("-NOPERM") == each.isAllowed(permissions, prefix)
                             || reply.matches("-ERR (wrong number|unknown|syntax).*"))
-                        wrong.put(each.request + " with " + rights + " on '" + prefix + "'", reply);
+                        wrong.put(each.request + " with " + permissions + " on '" + prefix + "'", reply);
                 }
             }
         }

@@ -1,4 +1,4 @@
-package org.bellwether.resp.rights;
+package org.bellwether.resp.permissions;
 
 /// Why a user may not run a command.
 ///

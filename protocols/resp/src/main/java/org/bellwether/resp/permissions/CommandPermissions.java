@@ -1,4 +1,4 @@
-package org.bellwether.resp.rights;
+package org.bellwether.resp.permissions;
 
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.CommandKind;
 import org.bellwether.frontend.security.CommandRule;
-import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.TypeCategory;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
@@ -22,11 +22,11 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.statistics.AclLog;
 import org.jspecify.annotations.Nullable;
 
-/// The rights that a user needs before a command starts.
+/// The permissions that a user needs before a command starts.
 ///
 /// @param kind by which `ACL SETUSER` allows the command; null if every user may run it
 /// @param words by which a rule can name the command
-public record CommandRights(CommandSpec spec, Permission permission, @Nullable CommandKind kind,
+public record CommandPermissions(CommandSpec spec, AccessRequirement requirement, @Nullable CommandKind kind,
         Set<String> words) {
     /// The commands of administrators that change nothing, beside the node's own figures.
     private static final Set<String> OBSERVING = Set.of("config|get", "slowlog", "latency",
@@ -35,8 +35,8 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
             "client|list",
             "@admin", "@dangerous");
 
-    public CommandRights(CommandSpec spec, Permission permission) {
-        this(spec, permission, kindOf(spec, permission), wordsOf(spec));
+    public CommandPermissions(CommandSpec spec, AccessRequirement requirement) {
+        this(spec, requirement, kindOf(spec, requirement), wordsOf(spec));
     }
 
     private static Set<String> wordsOf(CommandSpec spec) {
@@ -49,8 +49,8 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
         return spec.name().split("\\|", -1)[0];
     }
 
-    private static @Nullable CommandKind kindOf(CommandSpec spec, Permission permission) {
-        if (permission == Permission.ADMIN) return CommandKind.ADMIN;
+    private static @Nullable CommandKind kindOf(CommandSpec spec, AccessRequirement requirement) {
+        if (requirement == AccessRequirement.ADMIN) return CommandKind.ADMIN;
         if (spec.categories().contains(AclCategory.SCRIPTING)) return CommandKind.SCRIPTING;
         return switch (spec.name()) {
             case "keys" -> CommandKind.KEYS;
@@ -78,14 +78,14 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
     /// Returns why a user may not start the command, null if it may. The keys are not checked.
     public @Nullable Denial denialBeforeStart(Access access, PlanContext context,
             Arguments arguments) {
-        boolean isAllowed = allowsCommand(access) || permission.subscribesToSentinel(arguments);
-        if (!isAllowed && AppConfigRights.covers(spec, access, arguments))
-            return AppConfigRights.denial(spec, context.settings());
-        if (!isAllowed && permission == Permission.ADMIN)
-            return AppConfigRights.denialOfAdministration(spec, access, context.settings());
-        if (!isAllowed || permission == Permission.ANY_WRITE && !access.mayWriteAnyKey())
+        boolean isAllowed = allowsCommand(access) || requirement.subscribesToSentinel(arguments);
+        if (!isAllowed && AppConfigPermissions.covers(spec, access, arguments))
+            return AppConfigPermissions.denial(spec, context.settings());
+        if (!isAllowed && requirement == AccessRequirement.ADMIN)
+            return AppConfigPermissions.denialOfAdministration(spec, access, context.settings());
+        if (!isAllowed || requirement == AccessRequirement.ANY_WRITE && !access.mayWriteAnyKey())
             return Denial.ofCommand(spec.name());
-        return permission.refusedChannel(access, arguments) == null ? null : Denial.CHANNELS;
+        return requirement.refusedChannel(access, arguments) == null ? null : Denial.CHANNELS;
     }
 
     /// Whether the user may run the command with some arguments.
@@ -98,9 +98,9 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
                     : kind == null || access.allows(kind);
         if (!isAllowedBy(access.commandRules())) return false;
         // These commands show or change what belongs to other users.
-        return kind != CommandKind.ADMIN || access.hasPattern(Right.READ, Bytes.EMPTY)
+        return kind != CommandKind.ADMIN || access.hasPattern(Permission.READ, Bytes.EMPTY)
                 && (!Collections.disjoint(words, OBSERVING)
-                        || access.hasPattern(Right.WRITE, Bytes.EMPTY));
+                        || access.hasPattern(Permission.WRITE, Bytes.EMPTY));
     }
 
     /// The last rule that names the command decides. `-@all` leaves the commands without a kind, which
@@ -122,7 +122,7 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
     /// Whether `CLIENT LIST` shows the connections of other users.
     public static boolean seesAllClients(Access access) {
         return access.isAdmin()
-                || access.hasRuleFor(OF_CLIENT_LIST) && access.hasPattern(Right.READ, Bytes.EMPTY);
+                || access.hasRuleFor(OF_CLIENT_LIST) && access.hasPattern(Permission.READ, Bytes.EMPTY);
     }
 
     /// The command, key or channel for which a request was refused.
@@ -135,7 +135,7 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
     public RefusedName refusalOf(Denial denial, Access access, Arguments arguments) {
         var name = switch (denial.kind()) {
             case COMMAND -> null;
-            case CHANNEL -> permission.refusedChannel(access, arguments);
+            case CHANNEL -> requirement.refusedChannel(access, arguments);
             case KEY -> {
                 var key = refusedKey(access, arguments);
                 // Without such a key, the command shows the value of a key that the user may only write.
@@ -147,25 +147,25 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
                 : new RefusedName(denial.kind(), Arguments.text(name));
     }
 
-    /// Returns the first key for which the user lacks the right to change it, or to read it if the
+    /// Returns the first key for which the user lacks permission to change it, or to read it if the
     /// command changes nothing.
     public @Nullable Bytes refusedKey(Access access, Arguments arguments) {
         for (var keys : spec.keys()) {
-            var right = keys.isReadOnly() || spec.is(CommandFlag.READONLY)
-                    ? Right.READ
-                    : Right.WRITE;
+            var permission = keys.isReadOnly() || spec.is(CommandFlag.READONLY)
+                    ? Permission.READ
+                    : Permission.WRITE;
             for (var key : spec.keysIn(arguments, keys::equals))
-                if (!allows(access, right, key)) return key;
+                if (!allows(access, permission, key)) return key;
         }
         return null;
     }
 
     /// As in Redis, the keys that a script declares need only patterns. Its commands are checked when
     /// it calls them.
-    private boolean allows(Access access, Right right, Bytes key) {
+    private boolean allows(Access access, Permission permission, Bytes key) {
         if (kind == CommandKind.SCRIPTING)
-            return access.hasPattern(right, key) && access.hasPattern(Right.READ, key);
-        return kind == null ? access.allows(right, key) : access.hasPattern(right, key);
+            return access.hasPattern(permission, key) && access.hasPattern(Permission.READ, key);
+        return kind == null ? access.allows(permission, key) : access.hasPattern(permission, key);
     }
 
     /// Describes a request to the store that is refused.
