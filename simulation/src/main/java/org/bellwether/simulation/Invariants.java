@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The rules that must hold after every event (Raft, figure 3, and the table in ARCHITECTURE.md).
 /// They are checked from outside: from what goes to the disks, over the network and into the
-/// tables, and from what each core reports.
+/// tables, and from what each node's Raft reports.
 ///
 /// This class keeps the one true history: the committed log, as the first node to commit each
 /// position had it. All nodes are compared with it.
@@ -467,7 +467,7 @@ final class Invariants {
                         name(node), term, name(other), later)));
     }
 
-    // The core, after each turn of its node.
+    // Raft, after each turn of its node.
 
     void check(int node, @Nullable Raft raft) {
         var watched = nodes[node];

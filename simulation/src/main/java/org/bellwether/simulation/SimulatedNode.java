@@ -439,7 +439,7 @@ final class SimulatedNode {
         });
     }
 
-    /// The core, for use between turns; null if the node is not ready.
+    /// Returns the node's [Raft], for use between turns; null if the node is not ready.
     @Nullable
     Raft raft() {
         return isReady() && running != null ? running.node.raft() : null;

@@ -90,7 +90,7 @@ final class SimulatedProcess {
                         storage),
                 transport, listeners.onHalt, (_, _) -> "nowhere",
                 LegacyRules.ALL,
-                new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
+                new ReplaceableParts(wiring.raftFactory(), wiring.checksumQuorums().get(),
                         wiring.leases().get(), wiring.orders().get(), wiring.safeguards().get(),
                         wiring.redelivery(), wiring.voters(), SimulationPlan.slicing(dice))));
     }

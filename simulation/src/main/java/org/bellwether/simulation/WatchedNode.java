@@ -44,9 +44,9 @@ final class WatchedNode {
     // The state of the current process.
     long checkedCommit;
     long applied;
-    /// The last entry that its core had delivered for applying, at the end of its latest turn.
+    /// The last entry that its Raft had delivered for applying, at the end of its latest turn.
     long delivered;
-    /// The last entry of its log that its core considered synced, at the end of its latest turn; 0
+    /// The last entry of its log that its Raft considered synced, at the end of its latest turn; 0
     /// if there was none after the log's base.
     long consideredSynced;
     /// The applied index of the tables that were found on disk or installed.

@@ -5,7 +5,7 @@ import java.util.function.UnaryOperator;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.LogStore;
-import org.bellwether.node.CoreFactory;
+import org.bellwether.node.RaftFactory;
 import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.redelivery.RedeliveryRules;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The parts of a node in which a test may plant a bug. They are between the node and the
 /// [Invariants].
 ///
-/// @param cores           creates the consensus cores
+/// @param raftFactory     creates the `Raft` of each node
 /// @param checksumQuorums creates the parts that find nodes with wrong tables
 /// @param leases          creates the leases of leaders
 /// @param orders          creates the parts that keep writes in order while leadership moves
@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 ///                        such clients
 /// @param redelivery      decides which popped elements return
 /// @param voters          decides which members should vote
-public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums,
+public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQuorums,
         Supplier<Lease> leases,
         Supplier<WriteOrder> orders, Supplier<WriteSafeguards> safeguards, PerNode<LogStore> logs,
         PerNode<Storage> storages,
         @Nullable Scenario scenario, boolean blind, @Nullable ScriptLanguage language,
         RedeliveryRules redelivery, VoterRules voters) {
-    public static final Wiring REAL = new Wiring(CoreFactory.STANDARD, ChecksumQuorum::new,
+    public static final Wiring REAL = new Wiring(RaftFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
             WriteOrder::new, WriteSafeguards::new, (_, log) -> log, (_, storage) -> storage,
             null, false, null, new RedeliveryRules(), new VoterRules());
@@ -53,72 +53,72 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
         }
     }
 
-    public Wiring withCores(CoreFactory cores) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+    public Wiring withRaftFactory(RaftFactory raftFactory) {
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);
     }
 
     public Wiring withChecksumQuorums(Supplier<ChecksumQuorum> juries) {
-        return new Wiring(cores, juries, leases, orders, safeguards, logs, storages, scenario,
+        return new Wiring(raftFactory, juries, leases, orders, safeguards, logs, storages, scenario,
                 blind,
                 language, redelivery, voters);
     }
 
     public Wiring withLeases(Supplier<Lease> leases) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);
     }
 
     public Wiring withOrders(Supplier<WriteOrder> orders) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);
     }
 
     public Wiring withSafeguards(Supplier<WriteSafeguards> safeguards) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind, language, redelivery, voters);
     }
 
     public Wiring withLogs(PerNode<LogStore> logs) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);
     }
 
     public Wiring withStorages(PerNode<Storage> storages) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);
     }
 
     Wiring withScenario(Scenario scenario) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);
     }
 
     public Wiring withBlindInvariants() {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, true,
                 language, redelivery, voters);
     }
 
     public Wiring withLanguage(ScriptLanguage language) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
                 language, redelivery, voters);
     }
 
     Wiring withRedelivery(RedeliveryRules redelivery) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind, language, redelivery, voters);
     }
 
     Wiring withVoters(VoterRules voters) {
-        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind, language, redelivery, voters);
     }
 

@@ -6,10 +6,10 @@ import java.util.function.LongSupplier;
 import org.bellwether.api.Member;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.BiasedQuorum;
-import org.bellwether.node.CoreFactory;
 import org.bellwether.node.EarlyRefusals;
 import org.bellwether.node.LateLease;
 import org.bellwether.node.MovingWrites;
+import org.bellwether.node.RaftFactory;
 import org.bellwether.node.SurvivingLayers;
 import org.bellwether.node.UnconfirmedLeader;
 import org.bellwether.node.membership.VoterRules;
@@ -18,7 +18,7 @@ import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
-import org.bellwether.raft.BuggyCore;
+import org.bellwether.raft.BuggyRaft;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.transport.Addressee;
@@ -35,27 +35,27 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
         return List.of(
                 new PlantedBug("ack before sync", ReplicationScenarios.SLOW_DISKS,
                         "which its disk has not synced",
-                        cores(BuggyCore::acksBeforeSync)),
+                        withRaft(BuggyRaft::acksBeforeSync)),
 
                 new PlantedBug("ack before commit", ReplicationScenarios.SLOW_DISKS,
                         "takes \\d+\\.\\d+ for committed; it is synced on 1 of",
-                        cores(BuggyCore::commitsAlone)),
+                        withRaft(BuggyRaft::commitsAlone)),
 
                 new PlantedBug("own copy counted before sync", ReplicationScenarios.SLOW_DISKS,
                         "for committed; it is synced on (1|2) of",
-                        cores(BuggyCore::countsUnsyncedOwnCopy)),
+                        withRaft(BuggyRaft::countsUnsyncedOwnCopy)),
 
                 new PlantedBug("learner counted for commit", ReplicationScenarios.LEARNERS_AHEAD,
                         "for committed; it is synced on",
-                        cores(BuggyCore::countsLearners)),
+                        withRaft(BuggyRaft::countsLearners)),
 
                 new PlantedBug("membership changed before the last one is committed",
                         ReplicationScenarios.OVERLAPPING_CHANGES,
                         "none of them committed|while that at .* was not committed",
-                        cores(BuggyCore::changesMembershipTooEarly)),
+                        withRaft(BuggyRaft::changesMembershipTooEarly)),
 
                 new PlantedBug("learner campaigns", ReplicationScenarios.LEARNERS_AHEAD,
-                        "is no voter in its own membership", cores(BuggyCore::campaignsAsLearner)),
+                        "is no voter in its own membership", withRaft(BuggyRaft::campaignsAsLearner)),
 
                 new PlantedBug("sync skipped", ReplicationScenarios.SLOW_DISKS,
                         "which its disk has not synced",
@@ -67,20 +67,20 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
 
                 new PlantedBug("vote before sync", ReplicationScenarios.POWER_LOSS_AFTER_VOTE,
                         "forgot its (term|vote)",
-                        cores(BuggyCore::votesBeforeSync)),
+                        withRaft(BuggyRaft::votesBeforeSync)),
 
                 new PlantedBug("vote request before sync",
                         ReplicationScenarios.POWER_LOSS_AFTER_VOTE, "forgot its (term|vote)",
-                        cores(BuggyCore::requestsVotesBeforeSync)),
+                        withRaft(BuggyRaft::requestsVotesBeforeSync)),
 
                 new PlantedBug("stale read", ReadScenarios.PAUSED_LEADER,
                         "is not linearizable|went back in time|was to stay for|is there, although|is gone, but|acknowledged before were",
-                        cores(BuggyCore::readsWithoutRound)),
+                        withRaft(BuggyRaft::readsWithoutRound)),
 
                 new PlantedBug("old term committed by counting",
                         ReplicationScenarios.ENTRY_OF_OLD_TERM,
                         "by counting copies of an entry of term",
-                        cores(BuggyCore::commitsOldTerms)),
+                        withRaft(BuggyRaft::commitsOldTerms)),
 
                 new PlantedBug("apply skipped on one node", StorageScenarios.DISTINCT_KEYS,
                         "elsewhere it was|is not linearizable|contradict each other",
@@ -103,39 +103,39 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
 
                 new PlantedBug("lease outlives a transfer", ReadScenarios.UNNOTICED_TRANSFER,
                         "served by lease after|is not linearizable",
-                        cores(BuggyCore::keepsLeaseInTransfer)),
+                        withRaft(BuggyRaft::keepsLeaseInTransfer)),
 
                 new PlantedBug("lease promise forgotten", ReadScenarios.CLOSED_LINKS,
                         "served by lease after|is not linearizable",
-                        cores(BuggyCore::forgetsLeasePromise)),
+                        withRaft(BuggyRaft::forgetsLeasePromise)),
 
                 new PlantedBug("lost acknowledged entries are ignored",
                         ReplicationScenarios.RESTORED_DISKS, "no progress",
-                        cores(BuggyCore::ignoresLostEntries)),
+                        withRaft(BuggyRaft::ignoresLostEntries)),
 
                 new PlantedBug("replies to repeated requests are ignored",
                         ReadScenarios.DISTANT_NODES,
                         "no progress.*(a linearizable read on every node is answered|have equal tables)",
-                        cores(BuggyCore::ignoresRepliesToRepeatedRequests)),
+                        withRaft(BuggyRaft::ignoresRepliesToRepeatedRequests)),
 
                 new PlantedBug("heartbeat commits entries that do not match",
                         ReplicationScenarios.RESTORED_DISKS,
                         "for committed|was committed before|elsewhere it was",
-                        cores(BuggyCore::commitsUnmatchedEntries)),
+                        withRaft(BuggyRaft::commitsUnmatchedEntries)),
 
                 new PlantedBug("older snapshot installed", SnapshotScenarios.SNAPSHOT_OVERTAKEN,
                         "went back from",
-                        cores(BuggyCore::installsOldSnapshots)),
+                        withRaft(BuggyRaft::installsOldSnapshots)),
 
                 new PlantedBug("voter yields to the same candidate repeatedly",
                         LeadershipScenarios.CANDIDATE_WITHOUT_REPLIES,
                         "a majority elects no leader",
-                        cores(BuggyCore::yieldsRepeatedly)),
+                        withRaft(BuggyRaft::yieldsRepeatedly)),
 
                 new PlantedBug("late report of a sync counted after a snapshot",
                         SnapshotScenarios.LATE_SYNC_REPORT,
                         "its core considers entry \\d+ synced",
-                        cores(BuggyCore::countsSyncsBeforeSnapshot)),
+                        withRaft(BuggyRaft::countsSyncsBeforeSnapshot)),
 
                 new PlantedBug("log compacted after a restore of older tables",
                         SnapshotScenarios.REPAIR_FROM_BEHIND,
@@ -176,8 +176,8 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         ForwardingScenarios.FENCE_BEFORE_COMMIT, RAN_TWICE,
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
-                            public Position endOfFence(Raft core) {
-                                return new Position(core.term(), core.commitIndex());
+                            public Position endOfFence(Raft raft) {
+                                return new Position(raft.term(), raft.commitIndex());
                             }
                         })),
                 new PlantedBug("write repeated after a snapshot",
@@ -336,8 +336,8 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::appliesTail))));
     }
 
-    private static Wiring cores(CoreFactory cores) {
-        return Wiring.REAL.withCores(cores);
+    private static Wiring withRaft(RaftFactory raftFactory) {
+        return Wiring.REAL.withRaftFactory(raftFactory);
     }
 
     @Override

@@ -82,9 +82,9 @@ final class Broadcast implements NodeLinks {
 
     /// See [Messages#publishAfterLog].
     void publishAfterLog() {
-        var core = context.core();
-        if (core == null || delivery.answeredIndex(core) == answeredIndex) return;
-        answeredIndex = delivery.answeredIndex(core);
+        var raft = context.raft();
+        if (raft == null || delivery.answeredIndex(raft) == answeredIndex) return;
+        answeredIndex = delivery.answeredIndex(raft);
         answeredNanos = platform.loop().nanoTime();
     }
 
@@ -95,10 +95,10 @@ final class Broadcast implements NodeLinks {
 
     /// See [Messages#isBehindLog].
     boolean isBehindLog() {
-        var core = context.core();
-        if (core == null || delivery.isBehindLog(core)) return true;
-        var leader = core.leader();
-        return leader == null || !core.leads() && !transport.isLinked(leader);
+        var raft = context.raft();
+        if (raft == null || delivery.isBehindLog(raft)) return true;
+        var leader = raft.leader();
+        return leader == null || !raft.leads() && !transport.isLinked(leader);
     }
 
     /// A node that has just started finds its gap at once, and not when it has subscribers.
@@ -106,15 +106,15 @@ final class Broadcast implements NodeLinks {
         if (sent != null) context.send(peer, sent);
     }
 
-    void onHeartbeat(Raft core) {
+    void onHeartbeat(Raft raft) {
         if (sent != null) sendToAll(sent);
-        core.membership().removed().forEach(heard::remove);
+        raft.membership().removed().forEach(heard::remove);
     }
 
     private void sendToAll(PeerMessage message) {
-        var core = context.core();
-        if (core == null) return;
-        for (var member : core.membership().members()) {
+        var raft = context.raft();
+        if (raft == null) return;
+        for (var member : raft.membership().members()) {
             if (!member.id().equals(self)) context.send(member.id(), message);
         }
     }
@@ -141,9 +141,9 @@ final class Broadcast implements NodeLinks {
 
     @Override
     public List<NodeId> peers() {
-        var core = context.core();
-        if (core == null || machine.version() < RulesVersion.V5) return List.of();
-        return core.membership().members().stream().map(Member::id)
+        var raft = context.raft();
+        if (raft == null || machine.version() < RulesVersion.V5) return List.of();
+        return raft.membership().members().stream().map(Member::id)
                 .filter(id -> !id.equals(self) && transport.isLinked(id)).toList();
     }
 
@@ -153,7 +153,7 @@ final class Broadcast implements NodeLinks {
         boolean fits = notice.length <= NOTICE_BYTES_MAX
                 && transport.bytesWaiting(to) + notice.length <= limits.peerMessagesBytesMax() * 3L
                         / 2;
-        if (!fits || context.core() == null || !transport.isLinked(to)) return false;
+        if (!fits || context.raft() == null || !transport.isLinked(to)) return false;
         context.send(to, new PeerMessage.Notice(notice));
         return true;
     }
@@ -170,9 +170,9 @@ final class Broadcast implements NodeLinks {
     /// IDs are ordered by their time of joining, and a membership lists former members too.
     @Override
     public int nodeNumber() {
-        var core = context.core();
-        if (core == null) return 0;
-        return (int) Stream.concat(core.membership().members().stream().map(Member::id),
-                core.membership().removed().stream()).filter(id -> id.compareTo(self) < 0).count();
+        var raft = context.raft();
+        if (raft == null) return 0;
+        return (int) Stream.concat(raft.membership().members().stream().map(Member::id),
+                raft.membership().removed().stream()).filter(id -> id.compareTo(self) < 0).count();
     }
 }

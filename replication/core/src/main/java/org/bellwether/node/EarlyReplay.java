@@ -46,29 +46,29 @@ final class EarlyReplay {
         slicer.cancel();
     }
 
-    /// Starts the replay once all earlier entries are applied. Called after each event of the core.
+    /// Starts the replay once all earlier entries are applied. Called after each Raft event.
     ///
     /// @return the index of the entry whose commit should wait; 0 for none
-    long proceed(Raft core) {
-        if (entry != null && entry.index() <= core.commitIndex()) entry = null;
+    long proceed(Raft raft) {
+        if (entry != null && entry.index() <= raft.commitIndex()) entry = null;
         if (entry == null || isReady || state.storage().isCongested()) return 0;
-        if (!isScheduled && isNext(entry, core)) {
+        if (!isScheduled && isNext(entry, raft)) {
             isScheduled = true;
             loop.schedule(Duration.ZERO, () -> context.guard(this::runTurn));
         }
         return entry.index();
     }
 
-    private boolean isNext(Entry last, Raft core) {
+    private boolean isNext(Entry last, Raft raft) {
         long before = last.index() - 1;
-        return core.commitIndex() == before && state.storage().appliedIndex() == before
+        return raft.commitIndex() == before && state.storage().appliedIndex() == before
                 && !state.machine().isSettling();
     }
 
     private void runTurn() {
         isScheduled = false;
-        var core = context.core();
-        if (core == null || entry == null || !isNext(entry, core)) return;
+        var raft = context.raft();
+        if (raft == null || entry == null || !isNext(entry, raft)) return;
         isReady = slicer.prepare(entry) != null;
         context.scheduleTurn();
     }

@@ -246,7 +246,7 @@ final class EntryApplier {
     }
 
     private Outcome membershipOutcome(PendingWrite caller) {
-        var raft = Objects.requireNonNull(context.core(), "a caller waits, so the node takes part");
+        var raft = Objects.requireNonNull(context.raft(), "a caller waits, so the node takes part");
         return new Outcome.Applied(MembershipChanges.resultOf(raft,
                 Objects.requireNonNull(caller.command.change), cluster.appliedMembership()),
                 storage.revision());
@@ -268,7 +268,7 @@ final class EntryApplier {
     /// Returns whether the entry was committed just now, so that its cluster event can get the
     /// current time. The age of an entry is unknown while the node starts or catches up.
     private boolean isNew(Position at) {
-        var raft = context.core();
+        var raft = context.raft();
         return raft != null
                 && (reads.freshAsOfNanos() != null || raft.leads() && raft.term() == at.term());
     }

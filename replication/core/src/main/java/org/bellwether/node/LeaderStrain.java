@@ -36,10 +36,10 @@ final class LeaderStrain {
     }
 
     /// Called only under version 6 of the rules.
-    void onHeartbeat(Raft core) {
-        if (!core.leads() || !context.memory().holdsLargeRequests()) return;
+    void onHeartbeat(Raft raft) {
+        if (!raft.leads() || !context.memory().holdsLargeRequests()) return;
         warnedBy(self);
-        for (var member : core.membership().members())
+        for (var member : raft.membership().members())
             if (!member.id().equals(self))
                 context.send(member.id(), new PeerMessage.LeaderStrained());
     }
@@ -49,9 +49,9 @@ final class LeaderStrain {
         ticksLeft = warningTicks;
     }
 
-    /// Called at each tick. Returns whether the consensus core must miss it.
-    boolean skipsTick(Raft core) {
+    /// Called at each tick. Returns whether Raft must miss it.
+    boolean skipsTick(Raft raft) {
         return ticksLeft > 0 && --ticksLeft % SLOWDOWN != 0 && strained != null
-                && strained.equals(core.leader()) && (core.leads() || transport.isLinked(strained));
+                && strained.equals(raft.leader()) && (raft.leads() || transport.isLinked(strained));
     }
 }

@@ -78,19 +78,19 @@ final class MessageDelivery {
     }
 
     /// See [Messages#isBehindLog]. However slow a leader is, no node is ahead of it in its term.
-    boolean isBehindLog(Raft core) {
+    boolean isBehindLog(Raft raft) {
         var freshAsOf = reads.freshAsOfNanos();
         long applied = state.storage().appliedIndex();
         return freshAsOf == null
-                || !core.leads() && loop.nanoTime() - freshAsOf > LAG_MAX.toNanos()
-                || applied < core.base().index() || applied > core.last().index()
-                || core.termAt(applied) != core.term();
+                || !raft.leads() && loop.nanoTime() - freshAsOf > LAG_MAX.toNanos()
+                || applied < raft.base().index() || applied > raft.last().index()
+                || raft.termAt(applied) != raft.term();
     }
 
     /// Returns an index up to which the log has all scripts that this node has answered. A replica
     /// gets an outcome before it knows of the commit.
-    long answeredIndex(Raft core) {
-        return core.leads() ? state.storage().appliedIndex() : core.last().index();
+    long answeredIndex(Raft raft) {
+        return raft.leads() ? state.storage().appliedIndex() : raft.last().index();
     }
 
     long heapBytes() {

@@ -96,11 +96,11 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     private boolean isRunning() {
-        return context.core() != null;
+        return context.raft() != null;
     }
 
     private Raft raft() {
-        return Objects.requireNonNull(context.core(), "the node does not run");
+        return Objects.requireNonNull(context.raft(), "the node does not run");
     }
 
     /// Most commands go straight to [Writes]. Three kinds take a step before that: a command with

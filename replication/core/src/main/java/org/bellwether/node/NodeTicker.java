@@ -32,7 +32,7 @@ final class NodeTicker {
     }
 
     private void tick() {
-        if (wiring.context.core() == null) return;
+        if (wiring.context.raft() == null) return;
         scheduleTick();
         wiring.memory.update();
         wiring.cluster.onTick(raft);

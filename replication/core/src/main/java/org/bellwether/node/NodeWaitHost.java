@@ -30,27 +30,27 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
         ClusterMonitor cluster, Supplier<KeyValueStore> store) implements WaitHost {
     @Override
     public @Nullable KnownLeader leader() {
-        var core = context.core();
-        if (core == null) return null;
-        var leader = core.leader();
-        return leader != null && (core.leads() || transport.isLinked(leader))
-                ? new KnownLeader(leader, core.term())
+        var raft = context.raft();
+        if (raft == null) return null;
+        var leader = raft.leader();
+        return leader != null && (raft.leads() || transport.isLinked(leader))
+                ? new KnownLeader(leader, raft.term())
                 : null;
     }
 
     @Override
     public boolean acceptsWrites() {
-        var core = context.core();
+        var raft = context.raft();
         var leading = terms.leading();
-        return core != null && leading != null && leading.acceptsWrites(core);
+        return raft != null && leading != null && leading.acceptsWrites(raft);
     }
 
     @Override
     public List<NodeId> linkedPeers() {
-        var core = context.core();
-        return core == null
+        var raft = context.raft();
+        return raft == null
                 ? List.of()
-                : core.membership().members().stream().map(Member::id)
+                : raft.membership().members().stream().map(Member::id)
                         .filter(transport::isLinked).toList();
     }
 
@@ -61,27 +61,27 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
 
     @Override
     public long loggedSecurityVersion() {
-        var core = context.core();
-        return core == null ? 0 : core.membership().security().version();
+        var raft = context.raft();
+        return raft == null ? 0 : raft.membership().security().version();
     }
 
     @Override
     public boolean hasLoggedSecurity(NodeId member) {
         if (cluster.securityIndex() == 0 || member.equals(self)) return true;
-        var core = context.core();
-        var report = core == null ? null : core.report(member);
+        var raft = context.raft();
+        var report = raft == null ? null : raft.report(member);
         return report != null && report.matchIndex() >= cluster.securityIndex();
     }
 
     @Override
     public void send(NodeId to, PeerMessage message) {
-        if (context.core() != null) context.send(to, message);
+        if (context.raft() != null) context.send(to, message);
     }
 
     @Override
     public void write(RequestId.BlockedPop id, Command command, Duration timeout,
             Consumer<Outcome> reply) {
-        long term = Objects.requireNonNull(context.core(), "the node leads").term();
+        long term = Objects.requireNonNull(context.raft(), "the node leads").term();
         writes.addAccepted(id, term, command, deadlines.nanosAfter(timeout),
                 PatientCaller.of(deadlines.graceNanos(timeout), reply));
     }

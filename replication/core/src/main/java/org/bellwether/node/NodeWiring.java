@@ -189,7 +189,7 @@ final class NodeWiring {
     // Raft starts from the recovered log, so these parts are connected at the end of the start.
 
     RaftDriver newDriver(Recovered recovered) {
-        var raft = parts.replaceable().coreFactory().create(settings.self(),
+        var raft = parts.replaceable().raftFactory().create(settings.self(),
                 settings.cluster().forRaft(settings.limits()), parts.platform().random(),
                 recovered);
         return new RaftDriver(raft, settings, loop, parts.state().storage(), parts.transport(),
@@ -263,7 +263,7 @@ final class NodeWiring {
 
     private final class Context implements NodeContext {
         @Override
-        public @Nullable Raft core() {
+        public @Nullable Raft raft() {
             return node.raftIfRunning();
         }
 

@@ -118,7 +118,7 @@ final class RaftDriver implements LogWriter.Owner {
         if (writes.isWaiting()) scheduleTurn();
         writes.progressed(raft);
         terms.afterEvent(raft);
-        if (context.core() != null) cluster.follow(raft.membership());
+        if (context.raft() != null) cluster.follow(raft.membership());
         if (raft.hasUnannouncedCommit()) scheduleAnnouncement(raft.commitIndex());
         replayEarly();
     }
@@ -126,7 +126,7 @@ final class RaftDriver implements LogWriter.Owner {
     /// Makes Raft delay the commit of a large write until [EarlyReplay] has prepared it.
     private void replayEarly() {
         long index = applier.early().proceed(raft);
-        if (index == heldIndex || context.core() == null) return;
+        if (index == heldIndex || context.raft() == null) return;
         heldIndex = index;
         handle(new Event.HoldCommit(index));
     }
@@ -134,7 +134,7 @@ final class RaftDriver implements LogWriter.Owner {
     /// A leader cannot find out by itself that its log lacks committed entries. So this node sends
     /// it the position of such an entry before it halts.
     private void reportAndHalt(NodeId leader, LostEntriesException lost, int waitsLeft) {
-        if (context.core() == null) return;
+        if (context.raft() == null) return;
         if (!transport.isLinked(leader) && waitsLeft > 0) {
             loop.schedule(heartbeat, () -> reportAndHalt(leader, lost, waitsLeft - 1));
             return;
@@ -153,7 +153,7 @@ final class RaftDriver implements LogWriter.Owner {
         turnScheduled = true;
         loop.atEndOfTurn(() -> {
             turnScheduled = false;
-            if (context.core() != null) endTurn();
+            if (context.raft() != null) endTurn();
         });
     }
 
@@ -206,7 +206,7 @@ final class RaftDriver implements LogWriter.Owner {
         announcementScheduled = true;
         loop.schedule(Limits.COMMIT_NEWS_WAIT, () -> {
             announcementScheduled = false;
-            if (context.core() != null) handle(new Event.Announce(committed));
+            if (context.raft() != null) handle(new Event.Announce(committed));
         });
     }
 
@@ -254,7 +254,7 @@ final class RaftDriver implements LogWriter.Owner {
     }
 
     private void processPostponed() {
-        while (!postponed.isEmpty() && !isBehind() && context.core() != null) {
+        while (!postponed.isEmpty() && !isBehind() && context.raft() != null) {
             var next = postponed.removeFirst();
             process(next.from, next.append);
         }

@@ -10,7 +10,7 @@ import org.bellwether.node.writes.WriteSafeguards;
 
 /// Parts that tests replace, to plant a bug or to reach a rare case. Everything else uses [#standard].
 ///
-/// @param coreFactory    creates the consensus core
+/// @param raftFactory    creates the node's `Raft`
 /// @param checksumQuorum finds the correct checksum of the tables
 /// @param lease          decides whether the leader may serve reads by itself
 /// @param writeOrder     keeps writes in order while leadership moves
@@ -18,11 +18,11 @@ import org.bellwether.node.writes.WriteSafeguards;
 /// @param redelivery     decides which popped elements return
 /// @param voters         decides which members should vote
 /// @param slicing        divides slow entries
-public record ReplaceableParts(CoreFactory coreFactory, ChecksumQuorum checksumQuorum, Lease lease,
+public record ReplaceableParts(RaftFactory raftFactory, ChecksumQuorum checksumQuorum, Lease lease,
         WriteOrder writeOrder, WriteSafeguards safeguards, RedeliveryRules redelivery,
         VoterRules voters, Slicing slicing) {
     public static ReplaceableParts standard() {
-        return new ReplaceableParts(CoreFactory.STANDARD, new ChecksumQuorum(), new Lease(),
+        return new ReplaceableParts(RaftFactory.STANDARD, new ChecksumQuorum(), new Lease(),
                 new WriteOrder(), new WriteSafeguards(), new RedeliveryRules(), new VoterRules(),
                 Slicing.STANDARD);
     }

@@ -37,7 +37,7 @@ public final class TableWatch implements AutoCloseable {
 
     /// Returns the current state; null if the node has stopped, or its tables may be wrong.
     public @Nullable State take() {
-        if (context.core() == null || !context.tablesAreTrusted()) return null;
+        if (context.raft() == null || !context.tablesAreTrusted()) return null;
         var catalog = machine.catalog();
         var state = new State(new KeyView(storage.view(), catalog), written);
         machine.stopNotingRowsIn(written);

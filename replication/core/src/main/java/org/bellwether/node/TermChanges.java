@@ -69,7 +69,7 @@ final class TermChanges {
     }
 
     private void upgradeMachine() {
-        var raft = context.core();
+        var raft = context.raft();
         if (leading != null && raft != null) leading.upgradeMachine(raft);
     }
 

@@ -68,21 +68,21 @@ final class WriteDelays {
     /// Called before overdue writes are answered.
     ///
     /// @param busyNanos that this node has spent on executing writes since the last call
-    void onHeartbeat(Raft core, long busyNanos) {
+    void onHeartbeat(Raft raft, long busyNanos) {
         long nanos = busyNanos + waitingNanos;
         waitingNanos = 0;
         if (nanos < config.heartbeat().toNanos() / USUAL_SHARE) return;
         add(nanos);
-        if (!core.leads()) return;
+        if (!raft.leads()) return;
         var news = new PeerMessage.LeaderBusy((int) Duration.ofNanos(nanos).toMillis());
-        for (var member : core.membership().members()) {
+        for (var member : raft.membership().members()) {
             if (!member.id().equals(self) && heaps.isKnown(member.id()))
                 context.send(member.id(), news);
         }
     }
 
-    void received(Raft core, NodeId from, PeerMessage.LeaderBusy news) {
-        if (from.equals(core.leader())) add(Duration.ofMillis(news.millis()).toNanos());
+    void received(Raft raft, NodeId from, PeerMessage.LeaderBusy news) {
+        if (from.equals(raft.leader())) add(Duration.ofMillis(news.millis()).toNanos());
     }
 
     /// Counts a delay that has ended just now.

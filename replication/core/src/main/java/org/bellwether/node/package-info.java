@@ -1,4 +1,4 @@
-/// A running node: it performs what the core in `raft` decides, applies committed entries, and answers its
+/// A running node: it performs what `raft` decides, applies committed entries, and answers its
 /// clients. Time, scheduling, randomness, files and transport come in through small interfaces, so that the
 /// same code runs in the server and in the simulation.
 @NullMarked

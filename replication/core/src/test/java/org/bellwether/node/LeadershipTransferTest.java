@@ -68,7 +68,7 @@ class LeadershipTransferTest {
         }
     }
 
-    /// The core gives up after one election timeout, which may be too short for a busy disk.
+    /// Raft gives up after one election timeout, which may be too short for a busy disk.
     @Test
     @Tag("integration")
     void transferIsRepeatedUntilItsTimeout() throws Exception {

@@ -32,7 +32,7 @@ class LeaseStartTest {
     private static final NodeId PEER = id(2);
 
     private final Lease lease = new Lease();
-    private final Raft core = core();
+    private final Raft raft = raft();
     /// Negative, because the origin of a monotonic clock is arbitrary.
     private long now = -5_000;
 
@@ -41,16 +41,16 @@ class LeaseStartTest {
             handle(new Event.Tick());
         received(new Message.VoteReply(1, VoteKind.PRE_VOTE, true));
         received(new Message.VoteReply(1, VoteKind.VOTE, true));
-        received(new Message.AppendAck(1, core.last()));
-        assertTrue(core.leads());
-        assertEquals(core.last().index(), core.commitIndex());
+        received(new Message.AppendAck(1, raft.last()));
+        assertTrue(raft.leads());
+        assertEquals(raft.last().index(), raft.commitIndex());
     }
 
     private static NodeId id(int number) {
         return new NodeId(new UUID(7, number));
     }
 
-    private static Raft core() {
+    private static Raft raft() {
         var members = List.of(1, 2, 3).stream().map(number -> new Member(id(number), "n" + number,
                 true, new Address("n", number), new Address("n", 100 + number))).toList();
         var bootstrap = new Membership(new ClusterId(new UUID(1, 2)), members).withLeaseReads(true)
@@ -61,10 +61,10 @@ class LeaseStartTest {
     }
 
     private void handle(Event event) {
-        var effects = core.handle(event);
-        lease.afterEvent(core, now);
+        var effects = raft.handle(event);
+        lease.afterEvent(raft, now);
         if (effects.persist() != null)
-            handle(new Event.DiskSynced(new Synced(core.last(), core.ballot())));
+            handle(new Event.DiskSynced(new Synced(raft.last(), raft.ballot())));
     }
 
     private void received(Message message) {
@@ -73,14 +73,14 @@ class LeaseStartTest {
 
     /// @return the number of the round
     private long sendRound() {
-        long before = core.round();
-        while (core.round() == before)
+        long before = raft.round();
+        while (raft.round() == before)
             handle(new Event.Tick());
-        return core.round();
+        return raft.round();
     }
 
     private void answer(long round) {
-        received(new Message.HeartbeatReply(1, round, core.last(), 0));
+        received(new Message.HeartbeatReply(1, round, raft.last(), 0));
     }
 
     private boolean holdsAt(long nanos) {
@@ -117,11 +117,11 @@ class LeaseStartTest {
         now = 100;
         long round = sendRound();
         answer(round);
-        handle(new Event.Reconfigure(core.membership().withVotersTarget(5)));
+        handle(new Event.Reconfigure(raft.membership().withVotersTarget(5)));
         assertFalse(holdsAt(200));
         now = 900;
-        received(new Message.AppendAck(1, core.last()));
-        assertEquals(round, core.leaseRound());
+        received(new Message.AppendAck(1, raft.last()));
+        assertEquals(round, raft.leaseRound());
         assertFalse(holdsAt(1_100));
         now = 950;
         answer(sendRound());
@@ -133,7 +133,7 @@ class LeaseStartTest {
         now = 100;
         answer(sendRound());
         assertTrue(holdsAt(200));
-        received(new Message.HeartbeatReply(2, 0, core.last(), 0));
+        received(new Message.HeartbeatReply(2, 0, raft.last(), 0));
         assertFalse(holdsAt(200));
     }
 
@@ -147,11 +147,11 @@ class LeaseStartTest {
             now += 1;
             sendRound();
             // Keeps the node leader, but answers no heartbeat round.
-            received(new Message.AppendAck(1, core.last()));
+            received(new Message.AppendAck(1, raft.last()));
         }
         answer(first);
         assertFalse(holdsAt(first + 100));
-        answer(core.round());
+        answer(raft.round());
         assertTrue(holdsAt(now + LEASE_NANOS - 1));
         assertFalse(holdsAt(now + LEASE_NANOS));
     }

@@ -6,7 +6,7 @@ import org.bellwether.raft.RaftConfig;
 
 /// Timing of a cluster. All values except the last must be equal on every node.
 ///
-/// @param tick            the core's unit of time
+/// @param tick            Raft's unit of time
 /// @param heartbeat       interval between heartbeats of a leader
 /// @param electionTimeout a voter that hears no leader campaigns after one to two times this
 /// @param hintMax         a voter whose link to the leader closed campaigns within this (ADR 2)

@@ -20,7 +20,7 @@ public interface NodeContext {
     /// Returns Raft while the node is running, and null before and after that. Any call that
     /// answers a client or handles an event may stop the node.
     @Nullable
-    Raft core();
+    Raft raft();
 
     /// Gives an event to Raft, and performs its effects before returning.
     void handle(Event event);

@@ -109,7 +109,7 @@ public final class LogWriter {
 
     /// Called on the loop.
     public interface Owner {
-        /// Sends the promises, then reports `synced` to the core.
+        /// Sends the promises, then reports `synced` to Raft.
         void synced(Synced synced, List<Envelope> promises);
 
         /// Sends messages that wait for no sync.

@@ -59,17 +59,17 @@ final class CatchUpMonitor {
         progress.clear();
     }
 
-    void onHeartbeat(Raft core, long nowNanos) {
-        progress.keySet().removeIf(node -> core.membership().find(node) == null);
-        for (var member : core.membership().members()) {
-            var report = core.report(member.id());
-            if (report != null) update(core, member, report, nowNanos);
+    void onHeartbeat(Raft raft, long nowNanos) {
+        progress.keySet().removeIf(node -> raft.membership().find(node) == null);
+        for (var member : raft.membership().members()) {
+            var report = raft.report(member.id());
+            if (report != null) update(raft, member, report, nowNanos);
         }
     }
 
-    private void update(Raft core, Member member, PeerReport report, long nowNanos) {
+    private void update(Raft raft, Member member, PeerReport report, long nowNanos) {
         var snapshot = snapshots.progress(member.id());
-        long entries = core.commitIndex() - report.appliedIndex();
+        long entries = raft.commitIndex() - report.appliedIndex();
         var its = progress.get(member.id());
         if (its == null) {
             // The applied index is 0 until the node has answered a heartbeat of this leader.
@@ -80,12 +80,12 @@ final class CatchUpMonitor {
                     nowNanos - LOG_INTERVAL_NANOS + LOG_FIRST_NANOS);
             progress.put(member.id(), its);
             log.info("{} is {} entries behind and is catching up", member.name(), entries);
-            events.add(Kind.CATCHING_UP, member.id(), core.term(),
+            events.add(Kind.CATCHING_UP, member.id(), raft.term(),
                     member.name() + " is " + entries + " entries behind and is catching up");
         } else if (snapshot == null && entries < CAUGHT_UP_ENTRIES) {
             progress.remove(member.id());
             log.info("{} has caught up", member.name());
-            events.add(Kind.LEVEL, member.id(), core.term(), member.name() + " has caught up");
+            events.add(Kind.LEVEL, member.id(), raft.term(), member.name() + " has caught up");
             return;
         }
         if (snapshot != null) its.snapshotIndex = snapshot.index();

@@ -137,14 +137,14 @@ public final class ClusterMonitor {
     /// Returns the command that corrects this node's addresses or placement in the membership, or null
     /// if they are right.
     @Nullable
-    public Command correction(Raft core) {
-        return links.correction(core.membership(), storage.metadata().version() >= RulesVersion.V6);
+    public Command correction(Raft raft) {
+        return links.correction(raft.membership(), storage.metadata().version() >= RulesVersion.V6);
     }
 
     /// Returns null if no such member is known.
     @Nullable
-    public Member find(Raft core, NodeId id) {
-        return links.members(core.membership()).stream()
+    public Member find(Raft raft, NodeId id) {
+        return links.members(raft.membership()).stream()
                 .filter(member -> member.id().equals(id)).findFirst().orElse(null);
     }
 
@@ -160,8 +160,8 @@ public final class ClusterMonitor {
         return views.silence(peer, loop.nanoTime());
     }
 
-    public void received(Raft core, NodeId from, OfNodes message) {
-        boolean isLeader = from.equals(core.leader());
+    public void received(Raft raft, NodeId from, OfNodes message) {
+        boolean isLeader = from.equals(raft.leader());
         switch (message) {
             case PeerMessage.StatusBroadcast status -> {
                 if (!isLeader) return;
@@ -179,45 +179,45 @@ public final class ClusterMonitor {
     }
 
     /// Whether so many voters are full that new entries could not be committed.
-    public boolean isMajorityFull(Raft core) {
-        return health.isMajorityFull(core);
+    public boolean isMajorityFull(Raft raft) {
+        return health.isMajorityFull(raft);
     }
 
     /// See [NodeHealth#compareWithOwnLog].
-    public void compareWithOwnLog(Raft core, NodeId from, Message.HeartbeatReply reply) {
-        health.compareWithOwnLog(core, from, reply);
+    public void compareWithOwnLog(Raft raft, NodeId from, Message.HeartbeatReply reply) {
+        health.compareWithOwnLog(raft, from, reply);
     }
 
-    public void onTick(Raft core) {
-        health.tick(core, loop.nanoTime());
+    public void onTick(Raft raft) {
+        health.tick(raft, loop.nanoTime());
     }
 
-    public void onHeartbeat(Raft core, long nowNanos) {
+    public void onHeartbeat(Raft raft, long nowNanos) {
         links.updateLinks();
-        health.onHeartbeat(core, maintenance.bytesApplied(), nowNanos);
-        if (!core.leads()) return;
-        catchUpMonitor.onHeartbeat(core, nowNanos);
+        health.onHeartbeat(raft, maintenance.bytesApplied(), nowNanos);
+        if (!raft.leads()) return;
+        catchUpMonitor.onHeartbeat(raft, nowNanos);
         if (health.isStarvedForLong())
-            relief.handOver(core, health.wellVoter(core, nowNanos), nowNanos);
+            relief.handOver(raft, health.wellVoter(raft, nowNanos), nowNanos);
     }
 
     /// Sends the condition of all nodes to all nodes. Called by the leader at each heartbeat interval.
     ///
     /// @param elapsedMillis see [PeerMessage.StatusBroadcast]
-    public void broadcastStatus(Raft core, long elapsedMillis, long nowNanos) {
-        var status = views.collect(core, storage.appliedIndex(), divergence.announcement(),
+    public void broadcastStatus(Raft raft, long elapsedMillis, long nowNanos) {
+        var status = views.collect(raft, storage.appliedIndex(), divergence.announcement(),
                 elapsedMillis, nowNanos);
-        if (!hasAppliedEntryOfTerm(core)) return;
-        for (var member : core.membership().members()) {
+        if (!hasAppliedEntryOfTerm(raft)) return;
+        for (var member : raft.membership().members()) {
             if (!member.id().equals(self)) context.send(member.id(), status);
         }
     }
 
     /// The leader or the term changed.
-    public void leaderChanged(Raft core) {
+    public void leaderChanged(Raft raft) {
         catchUpMonitor.clear();
-        if (core.leader() != null) relief.leaderElected(loop.nanoTime());
-        if (!core.leads()) return;
+        if (raft.leader() != null) relief.leaderElected(loop.nanoTime());
+        if (!raft.leads()) return;
         health.becameLeader();
         divergence.becameLeader();
     }
@@ -226,19 +226,19 @@ public final class ClusterMonitor {
 
     /// Whether the leader serves requests: it has applied an entry of its term. This node knows that when it has
     /// applied such an entry itself, or when the leader has sent a status, which it does not do before.
-    public boolean leaderServes(Raft core) {
-        return hasAppliedEntryOfTerm(core) || views.hasStatusOfTerm(core.term());
+    public boolean leaderServes(Raft raft) {
+        return hasAppliedEntryOfTerm(raft) || views.hasStatusOfTerm(raft.term());
     }
 
-    private boolean hasAppliedEntryOfTerm(Raft core) {
+    private boolean hasAppliedEntryOfTerm(Raft raft) {
         long applied = storage.appliedIndex();
-        return applied >= core.base().index() && applied <= core.last().index()
-                && core.termAt(applied) == core.term();
+        return applied >= raft.base().index() && applied <= raft.last().index()
+                && raft.termAt(applied) == raft.term();
     }
 
     /// @param caughtUpNanos when this node was last known to have caught up with a leader; null if never
-    public ClusterView view(Raft core, @Nullable Long caughtUpNanos) {
-        return views.view(core, storage.appliedIndex(), divergence.isUndecided(), caughtUpNanos,
+    public ClusterView view(Raft raft, @Nullable Long caughtUpNanos) {
+        return views.view(raft, storage.appliedIndex(), divergence.isUndecided(), caughtUpNanos,
                 loop.nanoTime());
     }
 }

@@ -44,11 +44,11 @@ public final class LeaderPreference {
         wantsToLead = false;
     }
 
-    public void onHeartbeat(Raft core) {
+    public void onHeartbeat(Raft raft) {
         if (!wantsToLead) return;
-        heartbeats = core.term() == term ? heartbeats + 1 : 0;
-        term = core.term();
-        if (core.leads()) {
+        heartbeats = raft.term() == term ? heartbeats + 1 : 0;
+        term = raft.term();
+        if (raft.leads()) {
             if (heartbeats >= SETTLED_HEARTBEATS) waitHeartbeats = WAIT_HEARTBEATS_MIN;
             return;
         }

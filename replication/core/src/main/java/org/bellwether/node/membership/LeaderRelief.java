@@ -29,10 +29,10 @@ final class LeaderRelief {
     }
 
     /// @param next a voter that is well; null if there is none
-    void handOver(Raft core, @Nullable NodeId next, long nowNanos) {
+    void handOver(Raft raft, @Nullable NodeId next, long nowNanos) {
         boolean isRare = changes.size() <= CHANGES_MAX
                 || nowNanos - changes.getFirst() >= PERIOD_NANOS;
-        if (next != null && isRare && !core.transferring())
+        if (next != null && isRare && !raft.transferring())
             context.handle(new Event.Transfer(next));
     }
 }

@@ -30,8 +30,8 @@ public final class LeaderTerm {
 
     /// Whether writes may be appended. A new leader first sets its clock and, in a new cluster, the version of the
     /// state machine; that takes a round trip.
-    public boolean acceptsWrites(Raft core) {
-        return time.isSet(core) && !upgrade.isFirstPending();
+    public boolean acceptsWrites(Raft raft) {
+        return time.isSet(raft) && !upgrade.isFirstPending();
     }
 
     /// Returns the time for the next entry.
@@ -45,20 +45,20 @@ public final class LeaderTerm {
     }
 
     /// Takes changes of the membership, transfers of leadership, and requests for new rules.
-    public void change(Raft core, List<PendingWrite> writes) {
+    public void change(Raft raft, List<PendingWrite> writes) {
         var transfers = new ArrayList<PendingWrite>(0);
         for (var write : upgrade.admit(writes)) {
             if (write.command.change instanceof Command.Transfer) {
                 transfers.add(write);
             } else if (write.command.change instanceof Command.Upgrade) {
-                upgrade.request(core, write);
+                upgrade.request(raft, write);
             } else {
                 changes.add(write);
             }
         }
         for (var transfer : transfers)
             leadership.handOver(transfer);
-        if (!changes.isEmpty()) changes.advance(core);
+        if (!changes.isEmpty()) changes.advance(raft);
     }
 
     /// Receives the newest version of the state machine that a node knows.
@@ -75,19 +75,19 @@ public final class LeaderTerm {
         return upgrade.isFirstPending();
     }
 
-    public void upgradeMachine(Raft core) {
-        upgrade.advance(core);
+    public void upgradeMachine(Raft raft) {
+        upgrade.advance(raft);
     }
 
-    public void onTick(Raft core) {
-        time.removeExpired(core, expiryPace);
+    public void onTick(Raft raft) {
+        time.removeExpired(raft, expiryPace);
     }
 
-    public void onHeartbeat(Raft core, long nowNanos) {
+    public void onHeartbeat(Raft raft, long nowNanos) {
         changes.expire(nowNanos);
         upgrade.expire(nowNanos);
-        upgrade.advance(core);
-        changes.onHeartbeat(core);
+        upgrade.advance(raft);
+        changes.onHeartbeat(raft);
     }
 
     /// The term is over: returns the changes that were not made.

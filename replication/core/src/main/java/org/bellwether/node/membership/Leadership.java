@@ -39,36 +39,36 @@ public final class Leadership {
         this.changed = changed;
     }
 
-    /// Called after each event that the core has handled.
-    public void update(Raft core) {
-        completeTransfers(core);
-        if (core.term() == term && Objects.equals(core.leader(), leader)) return;
-        addEvent(core, leader);
-        term = core.term();
-        leader = core.leader();
-        changed.accept(core);
+    /// Called after each event that Raft has handled.
+    public void update(Raft raft) {
+        completeTransfers(raft);
+        if (raft.term() == term && Objects.equals(raft.leader(), leader)) return;
+        addEvent(raft, leader);
+        term = raft.term();
+        leader = raft.leader();
+        changed.accept(raft);
     }
 
     /// A transfer is complete when the new leader serves. By then, all entries that this node appended are decided.
-    private void completeTransfers(Raft core) {
-        var elected = core.leader();
-        if (!transfers.isEmpty() && elected != null && !core.leads() && cluster.leaderServes(core))
+    private void completeTransfers(Raft raft) {
+        var elected = raft.leader();
+        if (!transfers.isEmpty() && elected != null && !raft.leads() && cluster.leaderServes(raft))
             transfers.elected(elected);
     }
 
-    private void addEvent(Raft core, @Nullable NodeId before) {
-        var now = core.leader();
+    private void addEvent(Raft raft, @Nullable NodeId before) {
+        var now = raft.leader();
         if (now != null) {
-            events.add(Kind.LEADER_ELECTED, now, core.term(),
-                    nameOf(core, now) + " leads in term " + core.term());
+            events.add(Kind.LEADER_ELECTED, now, raft.term(),
+                    nameOf(raft, now) + " leads in term " + raft.term());
         } else if (before != null) {
-            events.add(Kind.LEADER_LOST, before, core.term(), "no leader is known in term "
-                    + core.term() + "; the last was " + nameOf(core, before));
+            events.add(Kind.LEADER_LOST, before, raft.term(), "no leader is known in term "
+                    + raft.term() + "; the last was " + nameOf(raft, before));
         }
     }
 
-    private static String nameOf(Raft core, NodeId id) {
-        var member = core.membership().find(id);
+    private static String nameOf(Raft raft, NodeId id) {
+        var member = raft.membership().find(id);
         return member == null ? "node " + id : member.name();
     }
 
@@ -98,22 +98,22 @@ public final class Leadership {
     public void handOver(@Nullable NodeId to, long deadlineNanos,
             Consumer<PendingTransfers.End> done) {
         context.handle(new Event.Transfer(to));
-        var core = context.core();
-        if (core == null) {
+        var raft = context.raft();
+        if (raft == null) {
             done.accept(PendingTransfers.End.UNKNOWN);
-        } else if (core.leads() && !core.transferring()) {
+        } else if (raft.leads() && !raft.transferring()) {
             done.accept(PendingTransfers.End.NO_TARGET);
         } else {
             transfers.add(to, deadlineNanos, done);
-            completeTransfers(core);
+            completeTransfers(raft);
         }
     }
 
-    /// Repeats a transfer that did not succeed. The core gives up after one election timeout, because the leader
-    /// accepts no writes meanwhile; with slow disks a transfer may take longer.
-    public void onHeartbeat(Raft core, long nowNanos) {
+    /// Repeats a transfer that did not succeed. Raft gives up after one election timeout, because
+    /// the leader accepts no writes meanwhile; with slow disks a transfer may take longer.
+    public void onHeartbeat(Raft raft, long nowNanos) {
         transfers.expire(nowNanos);
-        if (transfers.isEmpty() || !core.leads() || core.transferring()) return;
+        if (transfers.isEmpty() || !raft.leads() || raft.transferring()) return;
         context.handle(new Event.Transfer(transfers.firstTarget()));
     }
 

@@ -27,12 +27,12 @@ final class LivenessCheck {
     }
 
     /// Starts a check if none is running.
-    boolean hasAnswered(Raft core, NodeId node) {
+    boolean hasAnswered(Raft raft, NodeId node) {
         if (startRound == NOT_STARTED) {
-            startRound = core.round();
+            startRound = raft.round();
             heartbeats = 0;
         }
-        var report = core.report(node);
+        var report = raft.report(node);
         return report != null && report.echoedRound() > startRound;
     }
 }

@@ -48,27 +48,27 @@ public final class MemberHeaps {
         return heaps.containsKey(member);
     }
 
-    public void received(Raft core, NodeId from, PeerMessage.Heaps message) {
-        if (core.leads()) {
+    public void received(Raft raft, NodeId from, PeerMessage.Heaps message) {
+        if (raft.leads()) {
             var reported = message.bytes().get(from);
-            if (reported == null || core.membership().find(from) == null) return;
+            if (reported == null || raft.membership().find(from) == null) return;
             heaps.put(from, reported);
-            update(core);
+            update(raft);
             context.send(from, new PeerMessage.Heaps(new TreeMap<>(heaps)));
-        } else if (from.equals(core.leader())) {
+        } else if (from.equals(raft.leader())) {
             if (!message.bytes().containsKey(self)) report(from);
             heaps.putAll(message.bytes());
             heaps.put(self, ownBytes);
-            update(core);
-            if (heaps.size() == core.membership().members().size())
+            update(raft);
+            if (heaps.size() == raft.membership().members().size())
                 heartbeatsUntilReport = REPORT_HEARTBEATS;
         }
     }
 
-    public void onHeartbeat(Raft core) {
-        update(core);
-        var leader = core.leader();
-        if (leader == null || core.leads()) return;
+    public void onHeartbeat(Raft raft) {
+        update(raft);
+        var leader = raft.leader();
+        if (leader == null || raft.leads()) return;
         heartbeatsUntilReport = Math.max(0, heartbeatsUntilReport - 1);
         if (heartbeatsUntilReport == 0) report(leader);
     }
@@ -79,14 +79,14 @@ public final class MemberHeaps {
 
     /// Asks a member for its heap if that is unknown. A new one would report it only after it has
     /// caught up with version 5.
-    public void ask(Raft core, NodeId member) {
-        if (core.leads() && !isKnown(member) && core.membership().find(member) != null)
+    public void ask(Raft raft, NodeId member) {
+        if (raft.leads() && !isKnown(member) && raft.membership().find(member) != null)
             context.send(member, new PeerMessage.Heaps(new TreeMap<>(heaps)));
     }
 
     /// Follows the membership.
-    public void update(Raft core) {
-        var membership = core.membership();
+    public void update(Raft raft) {
+        var membership = raft.membership();
         heaps.keySet().removeIf(node -> !node.equals(self) && membership.find(node) == null);
         long smallest = ownBytes;
         for (var member : membership.members())

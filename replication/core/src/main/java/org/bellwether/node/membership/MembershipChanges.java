@@ -96,48 +96,48 @@ public final class MembershipChanges {
         }
     }
 
-    void onHeartbeat(Raft core) {
-        planner.onHeartbeat(core);
-        advance(core);
+    void onHeartbeat(Raft raft) {
+        planner.onHeartbeat(raft);
+        advance(raft);
         if (heartbeatsUntilHandover > 0) {
             heartbeatsUntilHandover--;
-        } else if (pending.isEmpty() && core.acceptsReconfiguration()) {
-            var next = planner.nextLeader(core);
+        } else if (pending.isEmpty() && raft.acceptsReconfiguration()) {
+            var next = planner.nextLeader(raft);
             if (next == null) return;
             heartbeatsUntilHandover = HANDOVER_RETRY_HEARTBEATS;
             context.handle(new Event.Transfer(next));
         }
     }
 
-    /// Makes the next changes, as far as the core accepts them now.
-    void advance(Raft core) {
-        while (!pending.isEmpty() && core.acceptsReconfiguration()) {
+    /// Makes the next changes, as far as Raft accepts them now.
+    void advance(Raft raft) {
+        while (!pending.isEmpty() && raft.acceptsReconfiguration()) {
             var call = pending.getFirst();
             if (call.isAnswered()) {
                 pending.removeFirst();
                 continue;
             }
-            switch (decide(core, Objects.requireNonNull(call.command.change))) {
+            switch (decide(raft, Objects.requireNonNull(call.command.change))) {
                 case Decision.Refuse(var why) ->
                     answerFirst(new Outcome.Refused(new Refusal.Conflict(why)));
                 case Decision.Answer(var result) -> answerFirst(applied(result));
-                case Decision.Append(var next) when addsScriptsToFullDisk(core, next) ->
+                case Decision.Append(var next) when addsScriptsToFullDisk(raft, next) ->
                     answerFirst(NO_ROOM_FOR_SCRIPTS);
                 case Decision.Append(var next) when hasRoomFor(next) ->
-                    append(core, next, pending.removeFirst());
+                    append(raft, next, pending.removeFirst());
                 case Decision.AppendFirst(var next) when hasRoomFor(next) ->
-                    append(core, next, null);
+                    append(raft, next, null);
                 case Decision.Append _, Decision.AppendFirst _ -> answerFirst(NO_ROOM);
                 case Decision.Wait _ -> {
                     return;
                 }
             }
         }
-        if (pending.isEmpty() && core.acceptsReconfiguration()) {
-            var planned = planner.nextChange(core);
+        if (pending.isEmpty() && raft.acceptsReconfiguration()) {
+            var planned = planner.nextChange(raft);
             if (planned == null || !hasRoomFor(planned.next())) return;
-            if (planned.dead() != null) addVoterDeadEvent(core, planned.dead());
-            append(core, planned.next(), null);
+            if (planned.dead() != null) addVoterDeadEvent(raft, planned.dead());
+            append(raft, planned.next(), null);
         }
     }
 
@@ -146,8 +146,8 @@ public final class MembershipChanges {
     }
 
     /// Each load writes all scripts again, which would use up the space that is reserved for deletes.
-    private boolean addsScriptsToFullDisk(Raft core, Membership next) {
-        return !context.logHasRoom() && next.scripts().content().length() > core.membership()
+    private boolean addsScriptsToFullDisk(Raft raft, Membership next) {
+        return !context.logHasRoom() && next.scripts().content().length() > raft.membership()
                 .scripts().content().length();
     }
 
@@ -156,13 +156,13 @@ public final class MembershipChanges {
     }
 
     /// @param caller answered when the change is applied; null if the leader made it by itself
-    private void append(Raft core, Membership next, @Nullable PendingWrite caller) {
-        if (caller != null) appending.accept(core, caller);
+    private void append(Raft raft, Membership next, @Nullable PendingWrite caller) {
+        if (caller != null) appending.accept(raft, caller);
         context.handle(new Event.Reconfigure(next));
     }
 
-    private void addVoterDeadEvent(Raft core, Member dead) {
-        events.add(Kind.VOTER_DEAD, dead.id(), core.term(),
+    private void addVoterDeadEvent(Raft raft, Member dead) {
+        events.add(Kind.VOTER_DEAD, dead.id(), raft.term(),
                 dead.name() + " was silent for " + config.deadAfter().toMillis()
                         + " ms or more, and is permanently removed");
     }
@@ -171,11 +171,11 @@ public final class MembershipChanges {
         return new Outcome.Applied(result, storage.revision());
     }
 
-    private Decision decide(Raft core, Command.Change change) {
-        var membership = core.membership();
+    private Decision decide(Raft raft, Command.Change change) {
+        var membership = raft.membership();
         return switch (change) {
-            case Command.Join join -> decideJoin(core, membership, join);
-            case Command.Remove(var node) -> decideRemoval(core, membership, node);
+            case Command.Join join -> decideJoin(raft, membership, join);
+            case Command.Remove(var node) -> decideRemoval(raft, membership, node);
             case Command.Move(var node, var peer, var http, var resp) -> {
                 var member = membership.find(node);
                 if (member == null) yield new Decision.Refuse(notAMember(membership, node));
@@ -215,12 +215,12 @@ public final class MembershipChanges {
         };
     }
 
-    private Decision decideJoin(Raft core, Membership membership, Command.Join join) {
+    private Decision decideJoin(Raft raft, Membership membership, Command.Join join) {
         var before = membership.joinedBy(join.nonce());
         if (before != null) {
-            return hasTakenPart(core, membership, before)
+            return hasTakenPart(raft, membership, before)
                     ? new Decision.Refuse(lostItsLog(membership, before))
-                    : new Decision.Answer(joinResult(core, membership, before));
+                    : new Decision.Answer(joinResult(raft, membership, before));
         }
         var predecessors = storage.metadata().version() >= RulesVersion.V6
                 ? Succession.predecessorsAt(membership, join.peer())
@@ -237,9 +237,9 @@ public final class MembershipChanges {
             // Nodes without a port for HTTP clients have port 0 there.
             boolean samePlace = member.peer().equals(join.peer())
                     || member.http().equals(join.http()) && join.http().port() != 0;
-            if (samePlace && planner.mayBeAlive(core, member.id())) {
+            if (samePlace && planner.mayBeAlive(raft, member.id())) {
                 // The link of a machine that has just failed may still be open.
-                if (!planner.isAlive(core, member.id())) return new Decision.Wait();
+                if (!planner.isAlive(raft, member.id())) return new Decision.Wait();
                 planner.endLivenessCheck();
                 return new Decision.Refuse("node " + member.name() + " is at " + member.peer()
                         + " and " + member.http() + ", and is alive");
@@ -255,8 +255,8 @@ public final class MembershipChanges {
     }
 
     /// A joining node has no log. A member that has acknowledged entries must not return without them.
-    private static boolean hasTakenPart(Raft core, Membership membership, NodeId node) {
-        var report = core.report(node);
+    private static boolean hasTakenPart(Raft raft, Membership membership, NodeId node) {
+        var report = raft.report(node);
         return membership.isVoter(node) || report != null && report.matchIndex() > 0;
     }
 
@@ -274,7 +274,7 @@ public final class MembershipChanges {
         }
     }
 
-    private Decision decideRemoval(Raft core, Membership membership, NodeId node) {
+    private Decision decideRemoval(Raft raft, Membership membership, NodeId node) {
         if (membership.wasRemoved(node)) return new Decision.Answer(Result.Done.DONE);
         var member = membership.find(node);
         if (member == null) return new Decision.Refuse(notAMember(membership, node));
@@ -282,21 +282,21 @@ public final class MembershipChanges {
             return new Decision.Append(Succession.withoutLearner(membership, member));
         // A replacement is promoted first, even if the cluster wants one voter only.
         if (membership.voters().size() <= membership.votersTarget()) {
-            var learner = planner.caughtUpLearner(core, node);
+            var learner = planner.caughtUpLearner(raft, node);
             if (learner != null) {
                 var grown = membership.withVoter(learner, true);
-                return ifSafe(core, grown, new Decision.AppendFirst(grown));
+                return ifSafe(raft, grown, new Decision.AppendFirst(grown));
             }
         }
         if (membership.voters().size() == 1)
             return new Decision.Refuse(
                     "it is the only voter, and no replica has caught up to replace it");
         var next = membership.without(node);
-        return ifSafe(core, next, new Decision.Append(next));
+        return ifSafe(raft, next, new Decision.Append(next));
     }
 
-    private Decision ifSafe(Raft core, Membership next, Decision decision) {
-        return switch (planner.safety(core, next)) {
+    private Decision ifSafe(Raft raft, Membership next, Decision decision) {
+        return switch (planner.safety(raft, next)) {
             case SAFE -> decision;
             case CHECKING -> new Decision.Wait();
             case UNSAFE -> new Decision.Refuse("too few of the remaining voters are alive");
@@ -307,16 +307,16 @@ public final class MembershipChanges {
         return "node " + node + " is not one of the " + membership.members().size() + " nodes";
     }
 
-    private static Result joinResult(Raft core, Membership membership, NodeId node) {
-        var first = Objects.requireNonNull(core.bootstrap(), "the log is whole");
+    private static Result joinResult(Raft raft, Membership membership, NodeId node) {
+        var first = Objects.requireNonNull(raft.bootstrap(), "the log is whole");
         return new Result.Joined(node, membership.cluster(), Bytes.wrap(first),
                 membership.members());
     }
 
     /// Returns the result of a change whose membership was applied.
-    public static Result resultOf(Raft core, Command.Change change, Membership applied) {
+    public static Result resultOf(Raft raft, Command.Change change, Membership applied) {
         return change instanceof Command.Join join
-                ? joinResult(core, applied, Objects.requireNonNull(applied.joinedBy(join.nonce())))
+                ? joinResult(raft, applied, Objects.requireNonNull(applied.joinedBy(join.nonce())))
                 : Result.Done.DONE;
     }
 

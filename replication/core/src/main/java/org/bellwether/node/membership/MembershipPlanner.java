@@ -46,58 +46,58 @@ final class MembershipPlanner {
                 Math.ceilDiv(silentTicksMax, config.ticks(config.heartbeat())));
     }
 
-    void onHeartbeat(Raft core) {
+    void onHeartbeat(Raft raft) {
         commitIndexTwoHeartbeatsAgo = commitIndexOneHeartbeatAgo;
-        commitIndexOneHeartbeatAgo = core.commitIndex();
+        commitIndexOneHeartbeatAgo = raft.commitIndex();
         livenessCheck.onHeartbeat();
-        for (var member : core.membership().members())
+        for (var member : raft.membership().members())
             heardHeartbeats.merge(member.id(), 1, (sum, _) -> Math.min(sum + 1, STEADY_HEARTBEATS));
-        heardHeartbeats.keySet().removeIf(node -> !isHeard(core, node));
+        heardHeartbeats.keySet().removeIf(node -> !isHeard(raft, node));
     }
 
     /// Whether the leader received something from this node in its term, and within the last election timeout.
-    boolean isHeard(Raft core, NodeId node) {
+    boolean isHeard(Raft raft, NodeId node) {
         if (node.equals(self)) return true;
-        var report = core.report(node);
-        return report != null && report.heardEver() && mayBeAlive(core, node);
+        var report = raft.report(node);
+        return report != null && report.heardEver() && mayBeAlive(raft, node);
     }
 
     /// Returns false if the node's link is closed, or if the node has been silent for an election timeout. True
     /// proves nothing: the link of a dead machine stays open for a while.
-    boolean mayBeAlive(Raft core, NodeId node) {
+    boolean mayBeAlive(Raft raft, NodeId node) {
         if (node.equals(self)) return true;
-        var report = core.report(node);
+        var report = raft.report(node);
         return report != null && report.connected() && report.silentTicks() < silentTicksMax;
     }
 
-    private boolean isDead(Raft core, NodeId node) {
+    private boolean isDead(Raft raft, NodeId node) {
         if (node.equals(self)) return false;
-        var report = core.report(node);
+        var report = raft.report(node);
         return report != null && report.silentTicks() >= deadTicks;
     }
 
-    private boolean hasCaughtUp(Raft core, NodeId node) {
-        return isHeard(core, node) && matchOf(core, node) >= commitIndexTwoHeartbeatsAgo;
+    private boolean hasCaughtUp(Raft raft, NodeId node) {
+        return isHeard(raft, node) && matchOf(raft, node) >= commitIndexTwoHeartbeatsAgo;
     }
 
     /// Returns the best learner that can become a voter now, or null if none has caught up.
     ///
     /// @param leaving the voter whose place it takes, if any
     @Nullable
-    NodeId caughtUpLearner(Raft core, @Nullable NodeId leaving) {
-        var staying = votersWithout(core.membership(), leaving);
-        return candidates(core)
+    NodeId caughtUpLearner(Raft raft, @Nullable NodeId leaving) {
+        var staying = votersWithout(raft.membership(), leaving);
+        return candidates(raft)
                 .min(Comparator.comparing((Member learner) -> learner.replaces() == null)
                         .thenComparing(learner -> with(staying, learner), rules.bestFirst())
-                        .thenComparingLong(learner -> -matchOf(core, learner.id()))
+                        .thenComparingLong(learner -> -matchOf(raft, learner.id()))
                         .thenComparing(Member::id))
                 .map(Member::id).orElse(null);
     }
 
-    private Stream<Member> candidates(Raft core) {
-        var membership = core.membership();
+    private Stream<Member> candidates(Raft raft) {
+        var membership = raft.membership();
         return membership.members().stream().filter(member -> !member.voter()
-                && rules.mayVote(member) && hasCaughtUp(core, member.id())
+                && rules.mayVote(member) && hasCaughtUp(raft, member.id())
                 && Succession.predecessorOf(membership, member) == null);
     }
 
@@ -120,11 +120,11 @@ final class MembershipPlanner {
         UNSAFE
     }
 
-    Safety safety(Raft core, Membership next) {
+    Safety safety(Raft raft, Membership next) {
         var safety = Safety.CHECKING;
-        if (isMajority(next, voter -> isAlive(core, voter))) {
+        if (isMajority(next, voter -> isAlive(raft, voter))) {
             safety = Safety.SAFE;
-        } else if (!isMajority(next, voter -> mayBeAlive(core, voter))) {
+        } else if (!isMajority(next, voter -> mayBeAlive(raft, voter))) {
             safety = Safety.UNSAFE;
         }
         if (safety != Safety.CHECKING) livenessCheck.reset();
@@ -132,8 +132,8 @@ final class MembershipPlanner {
     }
 
     /// Whether the node has answered the running [LivenessCheck]; starts one if none runs.
-    boolean isAlive(Raft core, NodeId node) {
-        return node.equals(self) || livenessCheck.hasAnswered(core, node) && mayBeAlive(core, node);
+    boolean isAlive(Raft raft, NodeId node) {
+        return node.equals(self) || livenessCheck.hasAnswered(raft, node) && mayBeAlive(raft, node);
     }
 
     /// The next decision needs new answers.
@@ -153,35 +153,35 @@ final class MembershipPlanner {
 
     /// Returns the next change, or null if there is none.
     @Nullable
-    PlannedChange nextChange(Raft core) {
-        var membership = core.membership();
+    PlannedChange nextChange(Raft raft) {
+        var membership = raft.membership();
         for (var member : membership.members()) {
-            var step = member.replaces() == null ? null : nextStepOfSuccessor(core, member);
-            if (step != null) return ifSafe(core, step, null);
+            var step = member.replaces() == null ? null : nextStepOfSuccessor(raft, member);
+            if (step != null) return ifSafe(raft, step, null);
         }
         int missing = membership.votersTarget() - membership.voters().size();
-        var dead = deadVoter(core, membership);
+        var dead = deadVoter(raft, membership);
         if (missing < 0 && dead != null)
-            return ifSafe(core, membership.without(dead), membership.find(dead));
+            return ifSafe(raft, membership.without(dead), membership.find(dead));
         if (missing >= 0) {
             var leaving = dead != null ? dead : votingStandby(membership);
             var learner = missing > 0 || leaving != null
-                    ? caughtUpLearner(core, leaving)
-                    : betterPlacedLearner(core);
-            if (learner != null) return ifSafe(core, membership.withVoter(learner, true), null);
+                    ? caughtUpLearner(raft, leaving)
+                    : betterPlacedLearner(raft);
+            if (learner != null) return ifSafe(raft, membership.withVoter(learner, true), null);
         }
-        var surplus = surplusVoter(core);
+        var surplus = surplusVoter(raft);
         return surplus == null || surplus.equals(self)
                 ? null
-                : ifSafe(core, membership.withVoter(surplus, false), null);
+                : ifSafe(raft, membership.withVoter(surplus, false), null);
     }
 
     /// Returns null while the successor must wait, or needs only its promotion.
     ///
     /// The predecessor is removed first. It cannot answer, so that costs no fault tolerance. In the
     /// other order, a second loss of the same disk would leave two of four voters.
-    private @Nullable Membership nextStepOfSuccessor(Raft core, Member successor) {
-        var membership = core.membership();
+    private @Nullable Membership nextStepOfSuccessor(Raft raft, Member successor) {
+        var membership = raft.membership();
         var predecessor = Succession.predecessorOf(membership, successor);
         if (predecessor == null) {
             boolean isVoteFree = membership.voters().size() < membership.votersTarget();
@@ -189,15 +189,15 @@ final class MembershipPlanner {
                     ? null
                     : membership.withoutSuccession(successor.id());
         }
-        if (!isHeard(core, predecessor.id())) {
-            return hasCaughtUp(core, successor.id()) && !mayBeAlive(core, predecessor.id())
+        if (!isHeard(raft, predecessor.id())) {
+            return hasCaughtUp(raft, successor.id()) && !mayBeAlive(raft, predecessor.id())
                     ? membership.without(predecessor.id())
                     : null;
         }
         // The old disk is back: at another address, or in place of the successor.
         if (!predecessor.peer().equals(successor.peer()))
             return membership.withoutSuccession(successor.id());
-        return isSteady(predecessor) && !mayBeAlive(core, successor.id())
+        return isSteady(predecessor) && !mayBeAlive(raft, successor.id())
                 ? Succession.withoutLearner(membership, successor)
                 : null;
     }
@@ -207,13 +207,13 @@ final class MembershipPlanner {
     }
 
     /// Returns a learner that would be a better voter than one of the present ones, or null.
-    private @Nullable NodeId betterPlacedLearner(Raft core) {
-        var membership = core.membership();
+    private @Nullable NodeId betterPlacedLearner(Raft raft) {
+        var membership = raft.membership();
         var voters = votersWithout(membership, null);
         if (!voters.stream().allMatch(this::isSteady)) return null;
         var best = voters;
         NodeId found = null;
-        for (var learner : candidates(core).filter(this::isSteady).toList()) {
+        for (var learner : candidates(raft).filter(this::isSteady).toList()) {
             // While only some nodes name a zone, the spread is unknown.
             if (voters.stream().anyMatch(voter -> hasZone(voter) != hasZone(learner))) continue;
             for (var voter : voters) {
@@ -239,41 +239,41 @@ final class MembershipPlanner {
     }
 
     /// Returns the voter that should become a learner, which may be this node; null if there is none.
-    private @Nullable NodeId surplusVoter(Raft core) {
-        var membership = core.membership();
+    private @Nullable NodeId surplusVoter(Raft raft) {
+        var membership = raft.membership();
         var standby = votingStandby(membership);
         if (standby != null && votersWithout(membership, null).stream().anyMatch(rules::mayVote))
             return standby;
         if (membership.voters().size() <= membership.votersTarget()) return null;
         return membership.voters().stream()
-                .min(Comparator.comparing((NodeId id) -> isHeard(core, id))
+                .min(Comparator.comparing((NodeId id) -> isHeard(raft, id))
                         .thenComparing(id -> votersWithout(membership, id), rules.bestFirst())
                         .thenComparing(self::equals)
-                        .thenComparingLong(id -> matchOf(core, id)).thenComparing(id -> id))
+                        .thenComparingLong(id -> matchOf(raft, id)).thenComparing(id -> id))
                 .orElse(null);
     }
 
     /// Returns the voter that should take over because this leader is to lose its vote, or null.
     @Nullable
-    NodeId nextLeader(Raft core) {
-        if (!self.equals(surplusVoter(core))) return null;
-        return votersWithout(core.membership(), self).stream()
-                .filter(voter -> rules.mayVote(voter) && hasCaughtUp(core, voter.id()))
+    NodeId nextLeader(Raft raft) {
+        if (!self.equals(surplusVoter(raft))) return null;
+        return votersWithout(raft.membership(), self).stream()
+                .filter(voter -> rules.mayVote(voter) && hasCaughtUp(raft, voter.id()))
                 .max(Comparator.comparing(voter -> voter.placement().isPreferredLeader()))
                 .map(Member::id).orElse(null);
     }
 
-    private @Nullable PlannedChange ifSafe(Raft core, Membership next, @Nullable Member dead) {
-        return safety(core, next) == Safety.SAFE ? new PlannedChange(next, dead) : null;
+    private @Nullable PlannedChange ifSafe(Raft raft, Membership next, @Nullable Member dead) {
+        return safety(raft, next) == Safety.SAFE ? new PlannedChange(next, dead) : null;
     }
 
-    private @Nullable NodeId deadVoter(Raft core, Membership membership) {
-        return membership.voters().stream().filter(id -> isDead(core, id)).findFirst()
+    private @Nullable NodeId deadVoter(Raft raft, Membership membership) {
+        return membership.voters().stream().filter(id -> isDead(raft, id)).findFirst()
                 .orElse(null);
     }
 
-    private static long matchOf(Raft core, NodeId id) {
-        var report = core.report(id);
+    private static long matchOf(Raft raft, NodeId id) {
+        var report = raft.report(id);
         return report == null ? 0 : report.matchIndex();
     }
 }

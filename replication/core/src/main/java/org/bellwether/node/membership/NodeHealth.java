@@ -125,19 +125,19 @@ final class NodeHealth {
     }
 
     /// @param bytesApplied size of all entries applied since the start of this process
-    void onHeartbeat(Raft core, long bytesApplied, long nowNanos) {
+    void onHeartbeat(Raft raft, long bytesApplied, long nowNanos) {
         replicationLag.onHeartbeat(storage.appliedIndex(), bytesApplied);
-        if (!core.leads()) {
-            reportToLeader(core, nowNanos);
+        if (!raft.leads()) {
+            reportToLeader(raft, nowNanos);
             return;
         }
         if (context.memory().holdsLargeRequests()) pauses.excuse();
         commitIndexTwoHeartbeatsAgo = commitIndexOneHeartbeatAgo;
-        commitIndexOneHeartbeatAgo = core.commitIndex();
+        commitIndexOneHeartbeatAgo = raft.commitIndex();
         received(self, ownHealth(nowNanos), nowNanos);
-        var members = core.membership().members();
-        published = members.stream().map(member -> assess(core, member, nowNanos)).toList();
-        records.keySet().removeIf(node -> core.membership().find(node) == null);
+        var members = raft.membership().members();
+        published = members.stream().map(member -> assess(raft, member, nowNanos)).toList();
+        records.keySet().removeIf(node -> raft.membership().find(node) == null);
         for (var member : members) {
             if (!member.id().equals(self))
                 context.send(member.id(), new Healths(published));
@@ -145,18 +145,18 @@ final class NodeHealth {
     }
 
     /// Reports a full disk at once: the leader must soon stop appending if a majority is full.
-    void tick(Raft core, long nowNanos) {
+    void tick(Raft raft, long nowNanos) {
         pauses.onTick(nowNanos);
-        if (!core.leads() && logWriter.isFull() != reportedFull) reportToLeader(core, nowNanos);
+        if (!raft.leads() && logWriter.isFull() != reportedFull) reportToLeader(raft, nowNanos);
     }
 
-    private void reportToLeader(Raft core, long nowNanos) {
+    private void reportToLeader(Raft raft, long nowNanos) {
         reportedFull = logWriter.isFull();
-        var leader = core.leader();
+        var leader = raft.leader();
         if (leader != null) context.send(leader, ownHealth(nowNanos));
     }
 
-    private Seen assess(Raft core, Member member, long nowNanos) {
+    private Seen assess(Raft raft, Member member, long nowNanos) {
         var id = member.id();
         var record = records.computeIfAbsent(id, _ -> new HealthRecord(nowNanos));
         if (!member.voter() && healthOf(id) == null) record.isJoining = true;
@@ -167,21 +167,21 @@ final class NodeHealth {
             if (report.full()) now.add(Trouble.DISK_FULL);
             if (report.starved()) now.add(Trouble.SLOW_PROCESSOR);
         }
-        updateMissingEntries(core, member, record);
-        long applied = appliedBy(core, id);
+        updateMissingEntries(raft, member, record);
+        long applied = appliedBy(raft, id);
         boolean known = id.equals(self) || applied > 0;
-        boolean isSilent = updateSilence(core, member, record);
+        boolean isSilent = updateSilence(raft, member, record);
         boolean hasCaughtUp = applied >= commitIndexTwoHeartbeatsAgo;
         if (hasCaughtUp) record.caughtUpNanos = nowNanos;
         if (hasCaughtUp && known) record.isJoining = false;
         if (hasCaughtUp || isSilent) record.behindSinceNanos = nowNanos;
-        boolean far = known && core.commitIndex() - applied > Limits.FAR_BEHIND_ENTRIES
+        boolean far = known && raft.commitIndex() - applied > Limits.FAR_BEHIND_ENTRIES
                 || nowNanos - record.behindSinceNanos > Limits.FAR_BEHIND.toNanos();
         // A silent node is down, and a new one is catching up: each is reported as that only.
         if (isSilent) record.troubles.remove(Trouble.FAR_BEHIND);
         if (far && !isSilent && !record.isJoining) now.add(Trouble.FAR_BEHIND);
         for (var trouble : Trouble.values())
-            updateTrouble(core, member, record, trouble, now.contains(trouble), nowNanos);
+            updateTrouble(raft, member, record, trouble, now.contains(trouble), nowNanos);
         var all = EnumSet.noneOf(Trouble.class);
         all.addAll(record.troubles.keySet());
         return new Seen(id, known ? replicationLag.bytesBehind(applied) : -1, all);
@@ -190,32 +190,32 @@ final class NodeHealth {
     /// Records in the events that a node is down, or up again.
     ///
     /// @return whether the node is silent
-    private boolean updateSilence(Raft core, Member member, HealthRecord record) {
-        var report = core.report(member.id());
+    private boolean updateSilence(Raft raft, Member member, HealthRecord record) {
+        var report = raft.report(member.id());
         if (report == null) return false;
         var silence = tick.multipliedBy(report.silentTicks());
         boolean isDown = silence.compareTo(record.isJoining ? JOIN_MAX : DOWN_AFTER) >= 0;
         if (isDown != record.isReportedDown) {
             record.isReportedDown = isDown;
-            events.add(isDown ? Kind.NODE_TROUBLED : Kind.NODE_WELL, member.id(), core.term(),
+            events.add(isDown ? Kind.NODE_TROUBLED : Kind.NODE_WELL, member.id(), raft.term(),
                     member.name() + (isDown ? " is down" : " is up again"));
         }
         return !report.heardEver() || !report.connected()
                 || silence.toNanos() >= REPORT_AGE_MAX_NANOS;
     }
 
-    private long appliedBy(Raft core, NodeId node) {
+    private long appliedBy(Raft raft, NodeId node) {
         if (node.equals(self)) return storage.appliedIndex();
-        var report = core.report(node);
+        var report = raft.report(node);
         return report == null ? 0 : report.appliedIndex();
     }
 
-    private void updateMissingEntries(Raft core, Member member, HealthRecord record) {
-        var report = core.report(member.id());
+    private void updateMissingEntries(Raft raft, Member member, HealthRecord record) {
+        var report = raft.report(member.id());
         var now = report == null ? null : report.missing();
         if (now == null || now.equals(record.missingEntries)) return;
         record.missingEntries = now;
-        events.add(Kind.ENTRIES_FORGOTTEN, member.id(), core.term(), member.name()
+        events.add(Kind.ENTRIES_FORGOTTEN, member.id(), raft.term(), member.name()
                 + " lacks entries " + (now.after() + 1) + " to " + now.through()
                 + ", which were on its disk: it was started from an older copy of its data directory, or the end"
                 + " of its log was corrupted. The leader sends them again");
@@ -223,17 +223,17 @@ final class NodeHealth {
 
     /// Reports that this leader lacks an entry that another node has applied. It was committed, so a majority of the
     /// voters has lost it, and elected one of them.
-    void compareWithOwnLog(Raft core, NodeId from, Message.HeartbeatReply reply) {
+    void compareWithOwnLog(Raft raft, NodeId from, Message.HeartbeatReply reply) {
         var last = reply.last();
         // A reply in an older term may be about entries that were never committed.
-        if (!core.leads() || reply.term() != core.term() || reply.appliedIndex() < last.index()
-                || last.index() <= core.base().index())
+        if (!raft.leads() || reply.term() != raft.term() || reply.appliedIndex() < last.index()
+                || last.index() <= raft.base().index())
             return;
-        boolean isHeld = last.index() <= core.last().index()
-                && core.termAt(last.index()) == last.term();
-        var its = core.membership().find(from);
+        boolean isHeld = last.index() <= raft.last().index()
+                && raft.termAt(last.index()) == last.term();
+        var its = raft.membership().find(from);
         if (isHeld || its == null || !lostEntriesReportedBy.add(from)) return;
-        events.add(Kind.ENTRIES_FORGOTTEN, self, core.term(), "the leader lacks entry "
+        events.add(Kind.ENTRIES_FORGOTTEN, self, raft.term(), "the leader lacks entry "
                 + last.index() + " of term " + last.term() + ", which " + its.name()
                 + " has and knows to be committed: more than half of the voters were started from older"
                 + " copies of their data directories, or lost the ends of their logs. " + its.name()
@@ -242,18 +242,18 @@ final class NodeHealth {
     }
 
     /// A trouble ends only after it was absent for a while, so that events do not flicker.
-    private void updateTrouble(Raft core, Member member, HealthRecord record, Trouble trouble,
+    private void updateTrouble(Raft raft, Member member, HealthRecord record, Trouble trouble,
             boolean isPresent, long nowNanos) {
         var seenNanos = record.troubles.get(trouble);
         if (isPresent) {
             record.troubles.put(trouble, nowNanos);
             if (seenNanos == null)
-                events.add(Kind.NODE_TROUBLED, member.id(), core.term(),
+                events.add(Kind.NODE_TROUBLED, member.id(), raft.term(),
                         member.name() + ": " + trouble.text());
         } else if (seenNanos != null
                 && nowNanos - seenNanos > Limits.TROUBLE_AFTERGLOW.toNanos()) {
             record.troubles.remove(trouble);
-            events.add(Kind.NODE_WELL, member.id(), core.term(),
+            events.add(Kind.NODE_WELL, member.id(), raft.term(),
                     member.name() + ": solved: " + trouble.text());
         }
     }
@@ -274,10 +274,10 @@ final class NodeHealth {
 
     /// Returns another voter that has caught up and has no trouble, or null. Called by a leader after [#onHeartbeat].
     @Nullable
-    NodeId wellVoter(Raft core, long nowNanos) {
-        for (var voter : core.membership().voters()) {
+    NodeId wellVoter(Raft raft, long nowNanos) {
+        for (var voter : raft.membership().voters()) {
             var record = records.get(voter);
-            var report = core.report(voter);
+            var report = raft.report(voter);
             if (record != null && report != null && report.connected()
                     && record.troubles.isEmpty() && record.report != null
                     && nowNanos - record.reportNanos <= REPORT_AGE_MAX_NANOS
@@ -289,11 +289,11 @@ final class NodeHealth {
 
     /// Whether so many voters are full that new entries could not be committed. The leader must not append then:
     /// deletes, which free space, would wait behind these entries.
-    boolean isMajorityFull(Raft core) {
-        if (!core.leads()) return false;
+    boolean isMajorityFull(Raft raft) {
+        if (!raft.leads()) return false;
         int voters = 0;
         int full = 0;
-        for (var member : core.membership().members()) {
+        for (var member : raft.membership().members()) {
             if (!member.voter()) continue;
             voters++;
             var record = records.get(member.id());

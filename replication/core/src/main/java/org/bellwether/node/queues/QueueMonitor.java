@@ -33,11 +33,11 @@ public final class QueueMonitor implements QueueReports {
 
     /// Returns the survey of this term; null unless this node leads and executes the writes.
     private @Nullable QueueSurvey survey() {
-        var core = parts.context().core();
-        if (core == null || !core.leads() || parts.state().machine().version() < RulesVersion.V5) {
+        var raft = parts.context().raft();
+        if (raft == null || !raft.leads() || parts.state().machine().version() < RulesVersion.V5) {
             lastSurvey = null;
-        } else if (lastSurvey == null || lastSurvey.start.term() != core.term()) {
-            lastSurvey = new QueueSurvey(parts, core, questions);
+        } else if (lastSurvey == null || lastSurvey.start.term() != raft.term()) {
+            lastSurvey = new QueueSurvey(parts, raft, questions);
         }
         return lastSurvey;
     }

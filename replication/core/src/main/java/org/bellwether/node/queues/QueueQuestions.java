@@ -30,12 +30,12 @@ final class QueueQuestions {
     }
 
     void ask(Consumer<QueueReport> done) {
-        var core = parts.context().core();
-        var leader = core == null ? null : core.leader();
-        if (core == null || leader == null) {
+        var raft = parts.context().raft();
+        var leader = raft == null ? null : raft.leader();
+        if (raft == null || leader == null) {
             done.accept(new QueueReport.Unavailable("this node knows no leader"));
         } else if (parts.state().machine().version() < RulesVersion.V5
-                || !core.leads() && !parts.isUpgraded()) {
+                || !raft.leads() && !parts.isUpgraded()) {
             done.accept(new QueueReport.Unavailable("the cluster's upgrade is not finished: once"
                     + " every node runs the new program, run `bell upgrade`"));
         } else if (open.size() >= OPEN_MAX) {
@@ -44,7 +44,7 @@ final class QueueQuestions {
         } else {
             long id = nextId++;
             open.put(id, new Question(done, parts.nanoTime()));
-            if (core.leads()) {
+            if (raft.leads()) {
                 forSurvey.add(id);
             } else {
                 parts.context().send(leader, new PeerMessage.QueuesRequest(id));
@@ -56,8 +56,8 @@ final class QueueQuestions {
         switch (message) {
             case PeerMessage.QueuesRequest(long id) -> {
                 Consumer<QueueReport> reply = report -> send(from, id, report);
-                var core = parts.context().core();
-                if (core != null && core.leads()) {
+                var raft = parts.context().raft();
+                if (raft != null && raft.leads()) {
                     ask(reply);
                 } else {
                     reply.accept(new QueueReport.Unavailable("the leader has just changed"));
@@ -69,7 +69,7 @@ final class QueueQuestions {
     }
 
     private void send(NodeId to, long id, QueueReport report) {
-        if (parts.context().core() == null) return;
+        if (parts.context().raft() == null) return;
         parts.context().send(to, new PeerMessage.QueuesReply(id, QueueReportCodec.encode(report)));
     }
 

@@ -33,10 +33,10 @@ final class QueueSurvey {
     private long lastReadNanos;
     private long nextStepNanos;
 
-    QueueSurvey(QueueParts parts, Raft core, QueueQuestions questions) {
+    QueueSurvey(QueueParts parts, Raft raft, QueueQuestions questions) {
         this.parts = parts;
         this.questions = questions;
-        this.start = new Position(core.term(), core.last().index());
+        this.start = new Position(raft.term(), raft.last().index());
         this.table = new QueueTable(() -> parts.state().machine().catalog().queues());
         this.background = new BackgroundThread(parts.platform().urgent(), parts.platform().loop(),
                 parts.context());

@@ -28,22 +28,22 @@ public class Lease {
 
     private record Round(long number, long nanos) {}
 
-    /// Called after each event that the core has handled, before its messages are sent.
+    /// Called after each event that Raft has handled, before its messages are sent.
     ///
-    /// @param beganNanos when the core got the event, which is before its messages were sent
-    public void afterEvent(Raft core, long beganNanos) {
-        if (term != core.term() || !core.leads()) {
+    /// @param beganNanos when Raft got the event, which is before its messages were sent
+    public void afterEvent(Raft raft, long beganNanos) {
+        if (term != raft.term() || !raft.leads()) {
             sent.clear();
             newestRound = 0;
             confirmedRound = 0;
-            term = core.term();
+            term = raft.term();
         }
-        if (core.round() > newestRound) {
-            newestRound = core.round();
+        if (raft.round() > newestRound) {
+            newestRound = raft.round();
             if (sent.size() == ROUNDS_MAX) sent.removeFirst();
             sent.addLast(new Round(newestRound, beganNanos));
         }
-        long echoed = core.leaseRound();
+        long echoed = raft.leaseRound();
         if (echoed < confirmedRound) confirmedRound = 0;
         while (!sent.isEmpty() && sent.peekFirst().number <= echoed) {
             var round = sent.removeFirst();
@@ -60,7 +60,7 @@ public class Lease {
         return sentNanos;
     }
 
-    /// Whether a read may be served now. Valid for the state of the core after its last event.
+    /// Whether a read may be served now. Valid for the state of Raft after its last event.
     public boolean holds(long nowNanos, long lengthNanos) {
         return confirmedRound > 0 && nowNanos - startNanos < lengthNanos;
     }

@@ -11,7 +11,7 @@ import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.jspecify.annotations.Nullable;
 
-/// Linearizable reads. Those of one loop turn share a ticket, and wait until the core releases it.
+/// Linearizable reads. Those of one loop turn share a ticket, and wait until Raft releases it.
 ///
 /// A released ticket also proves how fresh this node is: its state shows every write that was acknowledged
 /// before the ticket was issued. So the node regularly issues a ticket without reads. Its *staleness* is the

@@ -123,7 +123,7 @@ final class ReadAhead {
         var missing = probe.get();
         boolean isLast = rounds == 1 || missing.isEmpty();
         storage.load(() -> missing, () -> loop.execute(() -> context.guard(() -> {
-            if (isLast || context.core() == null) {
+            if (isLast || context.raft() == null) {
                 done.run();
             } else {
                 load(probe, rounds - 1, done);
@@ -187,8 +187,8 @@ final class ReadAhead {
 
     /// The leader has read the rows when it executed the writes.
     private void prefetch(MutationPayload payload) {
-        var core = context.core();
-        if (core == null || core.leads() || !(payload instanceof MutationPayload.Whole whole))
+        var raft = context.raft();
+        if (raft == null || raft.leads() || !(payload instanceof MutationPayload.Whole whole))
             return;
         load(() -> machine.missingRows(whole), machine.catalog().hasOtherRows() ? ROUNDS_MAX : 1,
                 () -> {

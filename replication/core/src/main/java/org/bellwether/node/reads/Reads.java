@@ -28,8 +28,9 @@ import org.bellwether.request.RequestPart;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
-/// Handles reads from the caller to the outcome. Depending on the consistency, a read is answered at once, when the
-/// core has confirmed it, or when a certain write is applied; and only after its rows were loaded from a slow disk.
+/// Handles reads from the caller to the outcome. Depending on the consistency, a read is answered
+/// at once, when Raft has confirmed it, or when a certain write is applied; and only after its rows
+/// were loaded from a slow disk.
 public final class Reads {
     private final Deadlines deadlines;
     private final Duration electionTimeout;
@@ -111,7 +112,7 @@ public final class Reads {
                 }
             }
             case Consistency.AfterWrite floor ->
-                afterWrite.add(core(), read, floor, deadlines.nanosAfter(timeout), reply);
+                afterWrite.add(raft(), read, floor, deadlines.nanosAfter(timeout), reply);
         }
     }
 
@@ -120,8 +121,8 @@ public final class Reads {
             scheduler.add(new PendingRead(read, deadlines.nanosAfter(timeout), reply));
     }
 
-    private Raft core() {
-        return Objects.requireNonNull(context.core(), "the node takes part");
+    private Raft raft() {
+        return Objects.requireNonNull(context.raft(), "the node takes part");
     }
 
     private void confirmThenAnswer(PendingRead read) {
@@ -155,15 +156,15 @@ public final class Reads {
     /// must be applied: another node may already have shown them to a client.
     private boolean mayServeByLease() {
         return lease.holds(loop.nanoTime(), leaseNanos)
-                && storage.appliedIndex() >= core().commitIndex();
+                && storage.appliedIndex() >= raft().commitIndex();
     }
 
-    /// @param beganNanos when the core got the event
-    public void afterEvent(Raft core, long beganNanos) {
-        lease.afterEvent(core, beganNanos);
+    /// @param beganNanos when Raft got the event
+    public void afterEvent(Raft raft, long beganNanos) {
+        lease.afterEvent(raft, beganNanos);
     }
 
-    /// Called at the end of a turn: asks the core to confirm the reads of this turn.
+    /// Called at the end of a turn: asks Raft to confirm the reads of this turn.
     public void requestConfirmation() {
         long ticket = linearizable.ticketForTurn(loop.nanoTime());
         if (ticket > 0) context.handle(new Event.Read(ticket));
@@ -191,13 +192,13 @@ public final class Reads {
     }
 
     public void entriesApplied() {
-        var core = context.core();
-        if (core != null) afterWrite.entriesApplied(core);
+        var raft = context.raft();
+        if (raft != null) afterWrite.entriesApplied(raft);
         watches.entriesApplied();
     }
 
-    /// Asks the core to confirm how fresh this node is, unless a confirmation is under way. Returns whether the end of
-    /// this turn is needed for it.
+    /// Asks Raft to confirm how fresh this node is, unless a confirmation is under way. Returns
+    /// whether the end of this turn is needed for it.
     public boolean probeFreshness() {
         return linearizable.probeFreshness();
     }

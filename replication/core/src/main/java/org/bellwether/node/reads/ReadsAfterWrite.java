@@ -44,10 +44,10 @@ final class ReadsAfterWrite {
         return waiting.size();
     }
 
-    void add(Raft core, Read read, Consistency.AfterWrite consistency, long deadlineNanos,
+    void add(Raft raft, Read read, Consistency.AfterWrite consistency, long deadlineNanos,
             Consumer<? super Outcome> reply) {
         var call = new Waiting(read, consistency, deadlineNanos, reply);
-        if (answerIfDecided(core, call)) return;
+        if (answerIfDecided(raft, call)) return;
         if (waiting.size() >= limits.pendingReadsMax()) {
             call.answer(new Outcome.Overloaded(Outcome.Busy.FULL,
                     waiting.size() + " reads wait for writes that this node has not applied"));
@@ -56,29 +56,29 @@ final class ReadsAfterWrite {
         }
     }
 
-    void entriesApplied(Raft core) {
+    void entriesApplied(Raft raft) {
         if (waiting.isEmpty()) return;
         // A copy, because a caller may send its next read at once.
         for (var call : List.copyOf(waiting))
-            if (answerIfDecided(core, call)) waiting.remove(call);
+            if (answerIfDecided(raft, call)) waiting.remove(call);
     }
 
     /// Returns false if the read must wait.
-    private boolean answerIfDecided(Raft core, Waiting call) {
+    private boolean answerIfDecided(Raft raft, Waiting call) {
         switch (call.consistency) {
             case Consistency.AtLeast(var revision) -> {
                 if (storage.revision().compareTo(revision) < 0) return false;
                 answer.accept(call);
             }
             case Consistency.Including(var write) -> {
-                switch (fate(core, write)) {
+                switch (fate(raft, write)) {
                     case UNDECIDED -> {
                         return false;
                     }
                     case APPLIED -> answer.accept(call);
                     case LOST -> call.answer(new Outcome.Refused(new Refusal.Lost(write)));
                     case COMPACTED -> call.answer(new Outcome.Refused(
-                            new Refusal.Forgotten(write, core.base().index() + 1)));
+                            new Refusal.Forgotten(write, raft.base().index() + 1)));
                 }
             }
         }
@@ -93,23 +93,23 @@ final class ReadsAfterWrite {
 
     /// Follows from the Log Matching Property: a log with a later entry of the write's term has the write too, and after
     /// the first entry of a later term there are no more of the write's term.
-    private Fate fate(Raft core, Token write) {
-        if (isOfLostCluster(core, write)) return Fate.COMPACTED;
+    private Fate fate(Raft raft, Token write) {
+        if (isOfLostCluster(raft, write)) return Fate.COMPACTED;
         long applied = storage.appliedIndex();
-        // A snapshot was installed, and the core does not know it yet.
-        if (applied < core.base().index() || applied > core.last().index()) return Fate.UNDECIDED;
+        // A snapshot was installed, and Raft does not know it yet.
+        if (applied < raft.base().index() || applied > raft.last().index()) return Fate.UNDECIDED;
         if (write.index() > applied)
-            return core.termAt(applied) > write.term() ? Fate.LOST : Fate.UNDECIDED;
-        if (write.index() >= core.base().index())
-            return core.termAt(write.index()) == write.term() ? Fate.APPLIED : Fate.LOST;
-        if (core.base().term() == write.term()) return Fate.APPLIED;
-        return core.base().term() < write.term() ? Fate.LOST : Fate.COMPACTED;
+            return raft.termAt(applied) > write.term() ? Fate.LOST : Fate.UNDECIDED;
+        if (write.index() >= raft.base().index())
+            return raft.termAt(write.index()) == write.term() ? Fate.APPLIED : Fate.LOST;
+        if (raft.base().term() == write.term()) return Fate.APPLIED;
+        return raft.base().term() < write.term() ? Fate.LOST : Fate.COMPACTED;
     }
 
     /// Only the log of a restored or recovered cluster begins at the term of its epoch.
-    private static boolean isOfLostCluster(Raft core, Token write) {
-        long first = ClusterEpoch.of(core.membership().cluster()).term();
-        return write.term() < first && first <= core.base().term();
+    private static boolean isOfLostCluster(Raft raft, Token write) {
+        long first = ClusterEpoch.of(raft.membership().cluster()).term();
+        return write.term() < first && first <= raft.base().term();
     }
 
     void answerAll(Outcome outcome) {

@@ -103,8 +103,8 @@ public final class FailureWatch {
     }
 
     private boolean isMember(NodeId id) {
-        var core = context.core();
-        return core != null && core.membership().find(id) != null;
+        var raft = context.raft();
+        return raft != null && raft.membership().find(id) != null;
     }
 
     /// The link of a frozen or powerless machine stays open.

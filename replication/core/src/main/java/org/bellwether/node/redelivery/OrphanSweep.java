@@ -37,23 +37,23 @@ final class OrphanSweep {
         return returned;
     }
 
-    void onTick(Raft core) {
+    void onTick(Raft raft) {
         if (isWriting || ticksToSkip-- > 0) return;
         var self = parts.settings().self();
         // A replica returns only its own pops.
-        if (position == null && !core.leads()) position = new PopId(self, Long.MAX_VALUE);
+        if (position == null && !raft.leads()) position = new PopId(self, Long.MAX_VALUE);
         var page = parts.machine().catalog().kept().pops() == 0
                 || !parts.context().tablesAreTrusted()
                         ? List.<KeptPops.Summary>of()
                         : parts.machine().keptPops(position, parts.batchPopsMax(),
                                 RedeliveryParts.BATCH_BYTES_MAX);
         boolean isAtEnd = page.isEmpty()
-                || !core.leads() && !page.getLast().id().node().equals(self);
+                || !raft.leads() && !page.getLast().id().node().equals(self);
         position = isAtEnd ? null : page.getLast().id();
         ticksToSkip = isAtEnd ? parts.settings().cluster().ticks(PAUSE) : 0;
         var orphans = new ArrayList<PopId>(0);
         for (var pop : page)
-            if (isOrphan(core, pop)) orphans.add(pop.id());
+            if (isOrphan(raft, pop)) orphans.add(pop.id());
         if (orphans.isEmpty()) return;
         isWriting = true;
         parts.writes().accept(PopRelease.RETURN_POPS.of(orphans), outcome -> {
@@ -63,12 +63,12 @@ final class OrphanSweep {
         });
     }
 
-    private boolean isOrphan(Raft core, KeptPops.Summary pop) {
+    private boolean isOrphan(Raft raft, KeptPops.Summary pop) {
         var node = pop.id().node();
         if (node.equals(parts.settings().self()))
             return parts.rules().returnsOwn(isKnown.test(pop.id()));
-        if (!core.leads()) return false;
-        var report = core.report(node);
+        if (!raft.leads()) return false;
+        var report = raft.report(node);
         long tickNanos = parts.settings().cluster().tick().toNanos();
         return parts.rules().returnsForeign(
                 report == null ? null : Duration.ofNanos(tickNanos * report.silentTicks()),

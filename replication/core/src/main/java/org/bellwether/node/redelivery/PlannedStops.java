@@ -38,9 +38,9 @@ public final class PlannedStops {
     }
 
     void ask(Duration timeout, Runnable done) {
-        var core = parts.context().core();
-        if (core != null && parts.machine().version() >= RulesVersion.V7) {
-            core.membership().members().forEach(member -> awaited.add(member.id()));
+        var raft = parts.context().raft();
+        if (raft != null && parts.machine().version() >= RulesVersion.V7) {
+            raft.membership().members().forEach(member -> awaited.add(member.id()));
             awaited.forEach(node -> send(node, new PeerMessage.PlannedStop(false)));
         }
         awaitConsent(parts.platform().loop().nanoTime() + timeout.toNanos(), done);
@@ -71,17 +71,17 @@ public final class PlannedStops {
         stopping.remove(peer);
     }
 
-    void onTick(Raft core, BooleanSupplier hasUnconfirmed) {
+    void onTick(Raft raft, BooleanSupplier hasUnconfirmed) {
         stopping.removeIf(node -> !isRunning(node));
-        endsQuorum = !stopping.isEmpty() && isQuorum(core, this::isRunning)
-                && !isQuorum(core, node -> isRunning(node) && !stopping.contains(node));
+        endsQuorum = !stopping.isEmpty() && isQuorum(raft, this::isRunning)
+                && !isQuorum(raft, node -> isRunning(node) && !stopping.contains(node));
         if (endsQuorum && hasUnconfirmed.getAsBoolean()) return;
         unanswered.forEach(node -> send(node, new PeerMessage.PlannedStop(true)));
         unanswered.clear();
     }
 
-    private static boolean isQuorum(Raft core, Predicate<NodeId> counts) {
-        var voters = core.membership().voters();
+    private static boolean isQuorum(Raft raft, Predicate<NodeId> counts) {
+        var voters = raft.membership().voters();
         return voters.stream().filter(counts).count() > voters.size() / 2;
     }
 

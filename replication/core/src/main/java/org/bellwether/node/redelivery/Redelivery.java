@@ -205,12 +205,12 @@ public final class Redelivery implements PopTracker {
     }
 
     /// @param isLeaving whether the node is about to be removed, and cannot wait for its timers
-    public void onTick(Raft core, boolean isLeaving) {
+    public void onTick(Raft raft, boolean isLeaving) {
         failures.onTick();
         kept = parts.machine().catalog().kept();
         long now = failures.nowNanos();
         if (!stops.endsQuorum()) lastTimelyNumber = lastNumber;
-        stops.onTick(core, this::hasTimelyUnconfirmed);
+        stops.onTick(raft, this::hasTimelyUnconfirmed);
         long confirmNanos = stops.endsQuorum() ? LAST_CONFIRM_NANOS : CONFIRM_NANOS;
         while (!sent.isEmpty()
                 && (isStopping || isLeaving || now - sent.getFirst().sentNanos >= confirmNanos))
@@ -222,7 +222,7 @@ public final class Redelivery implements PopTracker {
             for (int i = batchesInFlight; i < BATCHES_IN_FLIGHT_MAX && !toConfirm.isEmpty(); i++)
                 writeConfirmations();
         }
-        sweep.onTick(core);
+        sweep.onTick(raft);
     }
 
     public void onHeartbeat() {
@@ -273,9 +273,9 @@ public final class Redelivery implements PopTracker {
     }
 
     private void tellPeers(PeerMessage message) {
-        var core = parts.context().core();
-        if (core == null || parts.machine().version() < RulesVersion.V6) return;
-        for (var member : core.membership().members()) {
+        var raft = parts.context().raft();
+        if (raft == null || parts.machine().version() < RulesVersion.V6) return;
+        for (var member : raft.membership().members()) {
             if (!member.id().equals(parts.settings().self()))
                 parts.context().send(member.id(), message);
         }

@@ -60,7 +60,7 @@ public final class BackgroundThread {
 
     private void answer(Runnable answer) {
         loop.execute(() -> {
-            if (context.core() == null) return;
+            if (context.raft() == null) return;
             try {
                 answer.run();
             } catch (Throwable broken) {

@@ -79,14 +79,14 @@ final class Checkpointer {
     /// @param installing whether a snapshot is about to replace the tables
     /// @param suspected  whether the tables may have to be replaced by older ones: the log then
     ///                   keeps everything
-    void onHeartbeat(Raft core, boolean installing, boolean suspected, long nowNanos) {
+    void onHeartbeat(Raft raft, boolean installing, boolean suspected, long nowNanos) {
         if (samples.isEmpty() || nowNanos - samples.getLast().nanos >= SECOND)
             samples.addLast(new Sample(nowNanos, storage.appliedIndex(), bytesApplied));
         while (samples.size() > 1 && isPast(samples.getFirst(), nowNanos))
             olderThanKeepTime = samples.removeFirst().applied;
         if (!flushing && !installing && nowNanos - retryNanos >= 0 && isFlushDue(nowNanos))
             flush(nowNanos);
-        if (!compacting && !suspected) compactLog(core);
+        if (!compacting && !suspected) compactLog(raft);
         storage.reclaimSpace();
     }
 
@@ -149,8 +149,8 @@ final class Checkpointer {
         }, _ -> done.run(), _ -> done.run());
     }
 
-    private void compactLog(Raft core) {
-        long applied = Math.min(storage.appliedIndex(), core.appliedIndex());
+    private void compactLog(Raft raft) {
+        long applied = Math.min(storage.appliedIndex(), raft.appliedIndex());
         long through = Math.min(storage.durableIndex(), applied);
         // A full disk keeps only what this node needs, because it could accept no writes otherwise.
         boolean full = logWriter.isFull();
@@ -178,7 +178,7 @@ final class Checkpointer {
         compacting = true;
         logWriter.compact(through, keepBytes, base -> {
             compacting = false;
-            var now = context.core();
+            var now = context.raft();
             if (now == null) return;
             // One call removes a limited number of segments. If it removed none, there is no more
             // to remove.

@@ -53,8 +53,8 @@ public final class ClusterTime {
 
     /// Returns the time now.
     public Stamp now() {
-        var core = context.core();
-        return core != null && core.leads() ? stamp() : clock.now(loop.nanoTime());
+        var raft = context.raft();
+        return raft != null && raft.leads() ? stamp() : clock.now(loop.nanoTime());
     }
 
     /// Returns the time for the next entry of this leader.
@@ -67,8 +67,8 @@ public final class ClusterTime {
         return version < CommitMetadata.DATES_VERSION ? stamp() : clock.firstDate(loop.nanoTime());
     }
 
-    public void received(Raft core, NodeId from, PeerMessage.OfNodes message) {
-        if (from.equals(core.leader()) && message instanceof PeerMessage.StatusBroadcast status
+    public void received(Raft raft, NodeId from, PeerMessage.OfNodes message) {
+        if (from.equals(raft.leader()) && message instanceof PeerMessage.StatusBroadcast status
                 && status.elapsedMillis() > 0)
             clock.heard(status.elapsedMillis(), loop.nanoTime());
     }
@@ -81,8 +81,8 @@ public final class ClusterTime {
 
     /// Whether this leader's clock is set by the last entry of the leader before. Without that the clock may be
     /// ahead, and keys would expire too early. After an election it takes one round trip.
-    public boolean isSet(Raft core) {
-        return lastAppliedTerm == core.term();
+    public boolean isSet(Raft raft) {
+        return lastAppliedTerm == raft.term();
     }
 
     /// The tables were opened or replaced.
@@ -96,8 +96,8 @@ public final class ClusterTime {
     public void applied(Entry entry) {
         lastAppliedTerm = entry.term();
         if (entry.kind() != Entry.Kind.COMMANDS || !Payload.hasClusterTime(entry.payload())) return;
-        var core = context.core();
-        boolean own = core != null && core.leads() && core.term() == lastAppliedTerm;
+        var raft = context.raft();
+        boolean own = raft != null && raft.leads() && raft.term() == lastAppliedTerm;
         clock.applied(storage.metadata().stamp(), own, loop.nanoTime());
     }
 
@@ -116,10 +116,10 @@ public final class ClusterTime {
     }
 
     /// Appends an entry that removes expired keys and the rows that `FLUSHDB` has left, if there are any. Called by the leader at each tick.
-    public void removeExpired(Raft core, ExpiryPace pace) {
-        pace.tick(core.last().index());
+    public void removeExpired(Raft raft, ExpiryPace pace) {
+        pace.tick(raft.last().index());
         long keys = storage.metadata().keys();
-        if (!isSet(core) || storage.appliedIndex() < pace.removalIndex()
+        if (!isSet(raft) || storage.appliedIndex() < pace.removalIndex()
                 || !context.tablesAreTrusted() || !pace.isDue(keys)) {
             return;
         }
@@ -135,7 +135,7 @@ public final class ClusterTime {
                 || machine.catalog().hasGarbage()
                 || new HistoryRetention(machine.catalog(), now).isDue();
         if (isDue && context.proposeRemoval(now, fittingInEntry(expired)))
-            pace.removed(core.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
+            pace.removed(raft.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
     }
 
     /// If the date goes back, all rows must go that have expired before.

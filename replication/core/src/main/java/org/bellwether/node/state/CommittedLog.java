@@ -36,9 +36,9 @@ public final class CommittedLog {
     /// Returns the index of the last applied entry; 0 while the node does not run, or installs a
     /// snapshot.
     public long lastIndex() {
-        var core = context.core();
-        return core != null && SnapshotSource.hasPosition(storage, core)
-                ? Math.min(storage.appliedIndex(), core.appliedIndex())
+        var raft = context.raft();
+        return raft != null && SnapshotSource.hasPosition(storage, raft)
+                ? Math.min(storage.appliedIndex(), raft.appliedIndex())
                 : 0;
     }
 
@@ -53,9 +53,9 @@ public final class CommittedLog {
     ///
     /// @param done gets no entries if the log is compacted beyond `index`; not called if the node stops
     public void read(long index, Consumer<List<Entry>> done) {
-        var core = context.core();
-        if (core == null) return;
-        if (index <= core.base().index())
+        var raft = context.raft();
+        if (raft == null) return;
+        if (index <= raft.base().index())
             done.accept(List.of());
         else
             logWriter.read(index, READ_BYTES, done);

@@ -60,7 +60,7 @@ public final class Divergence {
     /// The last marker at which the majority agreed with this node.
     private @Nullable Position agreed;
     private @Nullable Suspicion suspicion;
-    /// Whether the tables are older than what the core delivered, and catch up from the log.
+    /// Whether the tables are older than what Raft delivered, and catch up from the log.
     private boolean reapplying;
 
     private long markedNanos;
@@ -123,16 +123,16 @@ public final class Divergence {
     void markerApplied(Position at) {
         if (ownChecksums.size() == ChecksumQuorum.MARKERS_MAX) ownChecksums.removeFirst();
         ownChecksums.addLast(new MarkerChecksum(at, storage.metadata().checksum()));
-        var core = context.core();
-        if (core != null) report(core);
+        var raft = context.raft();
+        if (raft != null) report(raft);
     }
 
-    private void report(Raft core) {
+    private void report(Raft raft) {
         var newest = ownChecksums.peekLast();
-        if (core.leads()) {
+        if (raft.leads()) {
             if (newest != null) quorum.add(self, newest);
-        } else if (core.leader() != null) {
-            context.send(core.leader(),
+        } else if (raft.leader() != null) {
+            context.send(raft.leader(),
                     new PeerMessage.Report(machine.versionMax(), newest));
         }
     }
@@ -176,38 +176,38 @@ public final class Divergence {
         undecided = false;
     }
 
-    void onHeartbeat(Raft core, long nowNanos) {
-        report(core);
-        if (!core.leads()) return;
-        if (isMarkerDue(core, nowNanos) && context.logHasRoom()
+    void onHeartbeat(Raft raft, long nowNanos) {
+        report(raft);
+        if (!raft.leads()) return;
+        if (isMarkerDue(raft, nowNanos) && context.logHasRoom()
                 && context.propose(Payload.marker())) {
             markedNanos = nowNanos;
         }
-        majority = quorum.majorityChecksum(core.membership().voters(), core.membershipIndex());
+        majority = quorum.majorityChecksum(raft.membership().voters(), raft.membershipIndex());
         if (majority != null) {
-            addEvents(core, majority);
+            addEvents(raft, majority);
             compareWith(majority);
         }
-        if (suspicion != null) handOver(core, majority);
+        if (suspicion != null) handOver(raft, majority);
     }
 
     /// A marker is due if an entry was applied since the last one, or if a node has no checksum for the last
     /// one because it restarted or fetched its state since.
-    private boolean isMarkerDue(Raft core, long nowNanos) {
+    private boolean isMarkerDue(Raft raft, long nowNanos) {
         if (markerEvery.isZero() || nowNanos - markedNanos < markerEvery.toNanos()) return false;
         var newest = ownChecksums.peekLast();
         if (newest == null || newest.at().index() < storage.appliedIndex()) return true;
-        for (var member : core.membership().members()) {
+        for (var member : raft.membership().members()) {
             if (member.id().equals(self) || quorum.hasReported(member.id(), newest.at())
                     && !withoutChecksum.contains(member.id()))
                 continue;
-            var report = core.report(member.id());
+            var report = raft.report(member.id());
             if (report != null && report.appliedIndex() >= newest.at().index()) return true;
         }
         return false;
     }
 
-    private void addEvents(Raft core, MajorityChecksum checksum) {
+    private void addEvents(Raft raft, MajorityChecksum checksum) {
         boolean before = undecided;
         undecided = checksum.checksum() == null;
         if (undecided && !before) {
@@ -218,7 +218,7 @@ public final class Divergence {
         var differing = quorum.differingNodes(checksum);
         for (var node : differing) {
             if (differingBefore.contains(node) || node.equals(self)) continue;
-            var member = core.membership().find(node);
+            var member = raft.membership().find(node);
             events.add(Kind.STATE_DIVERGED, node, checksum.at(), true,
                     "the data of " + (member == null ? "node " + node : member.name())
                             + " differs from the majority's as of entry " + checksum.at().index());
@@ -227,8 +227,8 @@ public final class Divergence {
     }
 
     /// Hands leadership to a voter with correct tables, because this leader's tables are wrong.
-    private void handOver(Raft core, @Nullable MajorityChecksum checksum) {
-        if (core.transferring()) return;
+    private void handOver(Raft raft, @Nullable MajorityChecksum checksum) {
+        if (raft.transferring()) return;
         if (checksum == null) {
             context.handle(new Event.Transfer(null));
             return;
@@ -236,8 +236,8 @@ public final class Divergence {
         // Prefer the voter heard last: the link of a dead machine may still be open.
         NodeId next = null;
         int silentTicks = Integer.MAX_VALUE;
-        for (var voter : core.membership().voters()) {
-            var report = core.report(voter);
+        for (var voter : raft.membership().voters()) {
+            var report = raft.report(voter);
             if (report == null || !report.connected() || !quorum.agrees(voter, checksum)) continue;
             if (report.silentTicks() >= silentTicks) continue;
             next = voter;
@@ -292,10 +292,10 @@ public final class Divergence {
     }
 
     private void archiveTables(Suspicion why) {
-        var core = context.core();
-        if (core == null) return;
+        var raft = context.raft();
+        if (raft == null) return;
         var view = storage.view();
-        var head = new SnapshotHead(core.termAt(view.appliedIndex()), context.appliedMembership(),
+        var head = new SnapshotHead(raft.termAt(view.appliedIndex()), context.appliedMembership(),
                 view.metadata());
         background.run(() -> {
             try (view) {
@@ -311,13 +311,14 @@ public final class Divergence {
         events.add(Kind.EVIDENCE_KEPT, self, 0, text);
     }
 
-    /// A snapshot replaced the tables. If it is older than what the core delivered, the log supplies the rest.
-    void installed(Raft core) {
+    /// A snapshot replaced the tables. If it is older than what Raft delivered, the log supplies
+    /// the rest.
+    void installed(Raft raft) {
         ownChecksums.clear();
         agreed = null;
-        if (storage.appliedIndex() < core.appliedIndex()) {
+        if (storage.appliedIndex() < raft.appliedIndex()) {
             reapplying = true;
-            applier.applyThrough(core::appliedIndex, () -> {
+            applier.applyThrough(raft::appliedIndex, () -> {
                 reapplying = false;
                 repaired();
             });

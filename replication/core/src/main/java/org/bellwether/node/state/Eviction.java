@@ -98,8 +98,8 @@ public final class Eviction {
         this.searchParts = new VictimSearch.Parts(uses, background, loop, context::scheduleTurn);
         this.stalledTicksMax = settings.cluster().ticks(STALL_MAX);
         state.machine().onReplay(entry -> {
-            var core = context.core();
-            if (core != null && core.leads()) appended(entry);
+            var raft = context.raft();
+            if (raft != null && raft.leads()) appended(entry);
         });
     }
 
@@ -108,16 +108,16 @@ public final class Eviction {
     }
 
     /// Called on every node.
-    public void onTick(Raft core) {
+    public void onTick(Raft raft) {
         if (!context.tablesAreTrusted() || state.machine().version() < RulesVersion.V5) return;
-        if (!core.leads()) {
+        if (!raft.leads()) {
             reset();
             follow(state.machine().catalog().settings());
             // A replica counts too, so that it knows the size when it leads.
             if (rule.bytesMax() > 0) census.totals();
         }
         if (search != null) search.closeOldView();
-        uses.onTick(core, rule.needsUses());
+        uses.onTick(raft, rule.needsUses());
     }
 
     private void follow(Settings settings) {

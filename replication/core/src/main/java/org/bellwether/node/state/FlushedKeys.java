@@ -87,9 +87,9 @@ final class FlushedKeys {
         if (last == null) closeView();
     }
 
-    void onHeartbeat(Raft core, long nowNanos) {
+    void onHeartbeat(Raft raft, long nowNanos) {
         if (isReading) return;
-        if (!core.leads())
+        if (!raft.leads())
             close();
         else if (nowNanos - openedNanos > AGE_NANOS || storage.isCongested())
             closeView();

@@ -69,11 +69,11 @@ public final class MachineUpgrade {
     }
 
     /// Takes a request to put the newest rules into effect now. It is answered when this node has applied them.
-    public void request(Raft core, PendingWrite request) {
-        var old = membersWithoutNewestVersion(core.membership());
+    public void request(Raft raft, PendingWrite request) {
+        var old = membersWithoutNewestVersion(raft.membership());
         if (old.isEmpty()) {
             requests.add(request);
-            advance(core);
+            advance(raft);
         } else {
             request.answer(new Outcome.Refused(new Refusal.Conflict("not every node is known to"
                     + " support cluster version " + machine.versionMax()
@@ -89,21 +89,21 @@ public final class MachineUpgrade {
     }
 
     /// Announces or raises the version if all members know a newer one.
-    public void advance(Raft core) {
+    public void advance(Raft raft) {
         if (machine.version() >= machine.versionMax()) {
             PendingCall.answerAll(takeRequests(),
                     new Outcome.Applied(Result.Done.DONE, machine.revision()));
             return;
         }
         // Entries that are not applied yet may contain writes, or another version.
-        if (!time.isSet(core) || !context.logHasRoom()) return;
+        if (!time.isSet(raft) || !context.logHasRoom()) return;
         if (isFirstPending()) {
             raise(machine.versionMax());
             return;
         }
-        int common = versionKnownToAll(core.membership());
+        int common = versionKnownToAll(raft.membership());
         if (common <= machine.version()) {
-            if (isAnyNodeOld(core.membership())) withdraw();
+            if (isAnyNodeOld(raft.membership())) withdraw();
         } else if (!requests.isEmpty() || isAnnounced && announcement.isDue(time.stamp())) {
             raise(common);
         } else if (!isAnnounced) {

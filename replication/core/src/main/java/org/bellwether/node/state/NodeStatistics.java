@@ -48,7 +48,7 @@ final class NodeStatistics implements KeyStatistics {
     }
 
     private boolean isReady() {
-        return context.core() != null && context.tablesAreTrusted();
+        return context.raft() != null && context.tablesAreTrusted();
     }
 
     @Override

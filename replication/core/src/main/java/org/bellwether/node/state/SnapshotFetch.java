@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// node runs.
 ///
 /// The new tables are built beside the present ones, and the loop only exchanges the two. Then the
-/// new tables are made durable, and only after that the core learns of them and restarts the log.
+/// new tables are made durable, and only after that Raft learns of them and restarts the log.
 /// After a crash at any point, the node has either the old tables with the old log, or the new
 /// tables. Those record their position, so the next start can restart the log.
 ///
@@ -159,14 +159,14 @@ final class SnapshotFetch {
         return offering;
     }
 
-    /// Whether the snapshot should be installed. The core may have delivered entries that still
+    /// Whether the snapshot should be installed. Raft may have delivered entries that still
     /// wait for congested tables. A snapshot without them would revert what this node has confirmed
     /// to readers.
     private boolean isUseful(Transfer now, SnapshotHead head) {
         long index = head.position().index();
-        var core = context.core();
-        boolean isNewer = index > storage.appliedIndex() && core != null
-                && !core.hasDelivered(index);
+        var raft = context.raft();
+        boolean isNewer = index > storage.appliedIndex() && raft != null
+                && !raft.hasDelivered(index);
         return isNewer || now.repair && owner.mayRevertTo(index);
     }
 
@@ -304,7 +304,7 @@ final class SnapshotFetch {
 
     private void retryLater(Transfer now, Runnable again) {
         loop.schedule(RETRY, () -> {
-            if (!now.ended && context.core() != null) again.run();
+            if (!now.ended && context.raft() != null) again.run();
         });
     }
 

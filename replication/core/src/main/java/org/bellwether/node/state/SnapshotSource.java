@@ -118,22 +118,22 @@ public final class SnapshotSource {
     }
 
     /// Whether the log knows the term of the last entry in the tables. It does not while a snapshot is being installed.
-    /// The tables may be behind the core, which counts an entry as applied when it has delivered it.
-    static boolean hasPosition(SnapshotStorage storage, Raft core) {
+    /// The tables may be behind Raft, which counts an entry as applied when it has delivered it.
+    static boolean hasPosition(SnapshotStorage storage, Raft raft) {
         long applied = storage.appliedIndex();
-        return applied >= core.base().index() && applied <= core.appliedIndex();
+        return applied >= raft.base().index() && applied <= raft.appliedIndex();
     }
 
     private void begin(NodeId from, long transfer, long bytesApplied) {
         var before = transfers.remove(from);
         if (before != null) close(before);
-        var core = context.core();
+        var raft = context.raft();
         long applied = storage.appliedIndex();
-        boolean able = core != null && hasPosition(storage, core) && context.tablesAreTrusted()
+        boolean able = raft != null && hasPosition(storage, raft) && context.tablesAreTrusted()
                 && transfers.size() < Limits.SNAPSHOTS_SENT_MAX;
-        if (core == null || !able) return;
+        if (raft == null || !able) return;
         var view = storage.view();
-        var head = new SnapshotHead(core.termAt(applied), context.appliedMembership(),
+        var head = new SnapshotHead(raft.termAt(applied), context.appliedMembership(),
                 view.metadata());
         var sending = new OutgoingTransfer(from, transfer, view, head, bytesApplied);
         transfers.put(from, sending);
@@ -167,7 +167,7 @@ public final class SnapshotSource {
     }
 
     private void send(OutgoingTransfer sending, SliceEncoder.Encoded slice) {
-        if (sending.closed || context.core() == null) return;
+        if (sending.closed || context.raft() == null) return;
         sending.reading = false;
         if (slice.isLast() && !isIntact(sending)) {
             context.send(sending.to, new PeerMessage.SnapshotGone(sending.transfer));

@@ -118,9 +118,9 @@ public final class StateMaintenance {
     private final class FetchOwner implements SnapshotFetch.Owner {
         @Override
         public boolean mayRevertTo(long applied) {
-            var core = context.core();
-            return core != null && !checkpointer.isCompactingLog()
-                    && applied >= core.base().index();
+            var raft = context.raft();
+            return raft != null && !checkpointer.isCompactingLog()
+                    && applied >= raft.base().index();
         }
 
         @Override
@@ -132,8 +132,8 @@ public final class StateMaintenance {
             flushedKeys.close();
             listings.close();
             comparisons.applied();
-            var core = context.core();
-            if (core != null) divergence.installed(core);
+            var raft = context.raft();
+            if (raft != null) divergence.installed(raft);
         }
 
         @Override
@@ -143,10 +143,10 @@ public final class StateMaintenance {
 
         @Override
         public List<NodeId> otherSenders() {
-            var core = context.core();
-            return core == null
+            var raft = context.raft();
+            return raft == null
                     ? List.of()
-                    : core.membership().members().stream().map(Member::id)
+                    : raft.membership().members().stream().map(Member::id)
                             .filter(id -> !id.equals(self) && transport.isLinked(id)).toList();
         }
     }
@@ -208,10 +208,10 @@ public final class StateMaintenance {
     }
 
     /// Returns why no backup can begin now, or null.
-    public Outcome.@Nullable Overloaded backupRefusal(Raft core) {
+    public Outcome.@Nullable Overloaded backupRefusal(Raft raft) {
         var suspicion = divergence.suspicion();
         if (suspicion != null) return new Outcome.Overloaded(Busy.NOT_READY, suspicion);
-        if (!SnapshotSource.hasPosition(storage, core))
+        if (!SnapshotSource.hasPosition(storage, raft))
             return new Outcome.Overloaded(Busy.NOT_READY, "this node is installing a snapshot");
         return backups.hasRoom()
                 ? null
@@ -220,9 +220,9 @@ public final class StateMaintenance {
     }
 
     /// Begins a backup for which there is no [refusal][#backupRefusal].
-    public Backup backup(Raft core) {
+    public Backup backup(Raft raft) {
         var view = keyView();
-        return backups.begin(view, new SnapshotHead(core.termAt(storage.appliedIndex()),
+        return backups.begin(view, new SnapshotHead(raft.termAt(storage.appliedIndex()),
                 context.appliedMembership(), view.rows().metadata()));
     }
 
@@ -260,17 +260,17 @@ public final class StateMaintenance {
         listings.open(prefix, timeout, opened, refused);
     }
 
-    public void onHeartbeat(Raft core, long nowNanos) {
+    public void onHeartbeat(Raft raft, long nowNanos) {
         listings.onHeartbeat(nowNanos);
         scans.onHeartbeat(nowNanos);
-        flushedKeys.onHeartbeat(core, nowNanos);
+        flushedKeys.onHeartbeat(raft, nowNanos);
         slowReads.onHeartbeat(nowNanos);
         rangeScans.onHeartbeat(nowNanos);
         source.expire(nowNanos);
         fetch.expire(nowNanos);
         comparisons.expire(nowNanos);
-        divergence.onHeartbeat(core, nowNanos);
-        checkpointer.onHeartbeat(core, fetch.isUnderWay(), divergence.suspicion() != null,
+        divergence.onHeartbeat(raft, nowNanos);
+        checkpointer.onHeartbeat(raft, fetch.isUnderWay(), divergence.suspicion() != null,
                 nowNanos);
     }
 

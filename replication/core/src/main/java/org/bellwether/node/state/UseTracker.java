@@ -31,16 +31,16 @@ public final class UseTracker implements KeyStatistics.Observer {
         context.memory().count(MemoryUse.INDEXES, () -> recent == null ? 0 : recent.bytes());
     }
 
-    void onTick(Raft core, boolean isNeeded) {
+    void onTick(Raft raft, boolean isNeeded) {
         state.machine().usedKeys().setEvictionObserver(isNeeded ? this : null);
-        if (isNeeded && core.leads()) {
+        if (isNeeded && raft.leads()) {
             if (recent == null) recent = new RecentUses(context.memory().budget().indexBytes());
             recent.fit(state.storage().metadata().keys());
         } else {
             recent = null;
         }
-        var leader = core.leader();
-        if (leader != null && !core.leads() && reads.position() > 0)
+        var leader = raft.leader();
+        if (leader != null && !raft.leads() && reads.position() > 0)
             context.send(leader,
                     new PeerMessage.KeysRead(Arrays.copyOf(reads.array(), reads.position())));
         reads.clear();

@@ -93,12 +93,12 @@ public final class AppendedWrites {
         return entry;
     }
 
-    /// Called after each event that the core has handled: more disks may have the entries.
-    void progressed(Raft core) {
-        if (!core.leads() || core.term() != leadingTerm) return;
-        if (leaderAcksPending > 0) ackSynced(core.syncedIndex());
+    /// Called after each event that Raft has handled: more disks may have the entries.
+    void progressed(Raft raft) {
+        if (!raft.leads() || raft.term() != leadingTerm) return;
+        if (leaderAcksPending > 0) ackSynced(raft.syncedIndex());
         if (awaitingAllVoters.isEmpty()) return;
-        long onAllVoters = core.syncedOnAllVoters();
+        long onAllVoters = raft.syncedOnAllVoters();
         while (!awaitingAllVoters.isEmpty() && awaitingAllVoters.getFirst().index <= onAllVoters)
             awaitingAllVoters.removeFirst().answer(true);
     }
@@ -182,8 +182,8 @@ public final class AppendedWrites {
             write.answer(outcome.apply(write));
     }
 
-    void leaderChanged(Raft core) {
-        leadingTerm = core.leads() ? core.term() : 0;
+    void leaderChanged(Raft raft) {
+        leadingTerm = raft.leads() ? raft.term() : 0;
         leaderAckedThrough = 0;
         answerAwaitingAllVoters();
     }

@@ -69,20 +69,20 @@ final class ForwardedWrites {
     /// acknowledgement.
     ///
     /// @param hasReceipts whether the rules in effect know them
-    void forward(Raft core, List<PendingWrite> writes, long nowNanos, boolean hasReceipts) {
+    void forward(Raft raft, List<PendingWrite> writes, long nowNanos, boolean hasReceipts) {
         var part = new ArrayList<PendingWrite>();
         long bytes = 0;
         for (var write : writes) {
             if (!part.isEmpty() && (!canShare(part.getLast(), write)
                     || bytes + write.command.bytes > limits.entryBytesMax())) {
-                send(core, part, nowNanos, hasReceipts);
+                send(raft, part, nowNanos, hasReceipts);
                 part = new ArrayList<>();
                 bytes = 0;
             }
             part.add(write);
             bytes += write.command.bytes;
         }
-        if (!part.isEmpty()) send(core, part, nowNanos, hasReceipts);
+        if (!part.isEmpty()) send(raft, part, nowNanos, hasReceipts);
     }
 
     /// Writes with [Ack#ALL] travel alone, because the leader answers each at its own deadline.
@@ -91,8 +91,8 @@ final class ForwardedWrites {
                 && (one.command.change == null) == (next.command.change == null);
     }
 
-    private void send(Raft core, List<PendingWrite> writes, long nowNanos, boolean hasReceipts) {
-        var leader = Objects.requireNonNull(core.leader());
+    private void send(Raft raft, List<PendingWrite> writes, long nowNanos, boolean hasReceipts) {
+        var leader = Objects.requireNonNull(raft.leader());
         var ack = writes.getFirst().ack;
         // The longest timeout counts. This node itself answers callers with a shorter one.
         long timeoutNanos = 0;
@@ -108,15 +108,15 @@ final class ForwardedWrites {
         if (ack == Ack.ALL) timeoutNanos -= timeoutNanos / 4;
         int millis = Math.clamp(timeoutNanos / 1_000_000, 1, limits.timeoutMillisMax());
         boolean changesTables = writes.getFirst().command.change == null;
-        var message = new Forward(sent.nextId(), order.addressee(core.term()), millis, ack,
+        var message = new Forward(sent.nextId(), order.addressee(raft.term()), millis, ack,
                 commands,
                 hasReceipts && changesTables ? sent.oldestUnanswered() : Forward.NO_RECEIPTS);
         // Later writes must not wait for a transfer of leadership: its reply comes only after the
         // next leader has served them.
-        var unanswered = new Unanswered(core.term(), changesTables ? writes.size() : 0, bytes);
+        var unanswered = new Unanswered(raft.term(), changesTables ? writes.size() : 0, bytes);
         unanswered.onSent();
         sent.add(
-                new SentForward(message, new KnownLeader(leader, core.term()), writes, unanswered));
+                new SentForward(message, new KnownLeader(leader, raft.term()), writes, unanswered));
         send.accept(leader, message);
     }
 

@@ -74,7 +74,7 @@ public final class GracefulShutdown {
             Consumer<? super Outcome> reply) {
         removalsPending++;
         awaitWritesAnswered(loop.nanoTime() + REPLIES_MAX.toNanos(), () -> {
-            if (context.core() == null) {
+            if (context.raft() == null) {
                 reply.accept(context.notReady());
                 return;
             }
@@ -94,7 +94,7 @@ public final class GracefulShutdown {
     }
 
     private void awaitWritesAnswered(long deadlineNanos, Runnable done) {
-        if (context.core() != null && (writes.hasUnanswered() || hasOtherWrites.getAsBoolean())
+        if (context.raft() != null && (writes.hasUnanswered() || hasOtherWrites.getAsBoolean())
                 && loop.nanoTime() - deadlineNanos < 0) {
             loop.schedule(tick, () -> awaitWritesAnswered(deadlineNanos, done));
         } else {

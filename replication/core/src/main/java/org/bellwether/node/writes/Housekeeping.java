@@ -103,7 +103,7 @@ final class Housekeeping implements Eviction.LogEnd {
 
     @Override
     public boolean isOpen() {
-        return parts.context().core() != null && executor.isReady() && raft.acceptsProposals()
+        return parts.context().raft() != null && executor.isReady() && raft.acceptsProposals()
                 && term.acceptsWrites(raft) && !parts.storage().isCongested();
     }
 

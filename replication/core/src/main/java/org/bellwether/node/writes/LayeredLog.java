@@ -36,13 +36,13 @@ final class LayeredLog {
         }
     }
 
-    LayeredLog(LocalState state, NodeContext context, Raft core, WriteSafeguards safeguards,
+    LayeredLog(LocalState state, NodeContext context, Raft raft, WriteSafeguards safeguards,
             Eviction eviction) {
         this.machine = state.machine();
         this.storage = state.storage();
         this.context = context;
         this.layers = safeguards.firstLayers(machine, storage);
-        this.lastWithoutLayer = core.last().index();
+        this.lastWithoutLayer = raft.last().index();
         this.eviction = eviction;
         eviction.reset();
     }
@@ -67,8 +67,8 @@ final class LayeredLog {
     /// A sole voter may apply the entry before this returns.
     ///
     /// @param layer null if the entry has none
-    void append(Raft core, byte[] payload, @Nullable FinishedEntry layer) {
-        long index = core.last().index() + 1;
+    void append(Raft raft, byte[] payload, @Nullable FinishedEntry layer) {
+        long index = raft.last().index() + 1;
         if (layer == null) {
             lastWithoutLayer = index;
         } else {
@@ -79,8 +79,8 @@ final class LayeredLog {
         context.handle(new Event.Propose(List.of(payload)));
     }
 
-    void appendMarker(Raft core, byte[] marker) {
-        append(core, marker, isComplete() ? machine.layerOf(layers, marker) : null);
+    void appendMarker(Raft raft, byte[] marker) {
+        append(raft, marker, isComplete() ? machine.layerOf(layers, marker) : null);
     }
 
     /// Applies a committed entry by its layer.

@@ -44,7 +44,7 @@ public final class ManyPartWrites {
 
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
         var limits = context.writeLimits();
-        boolean isForwarded = !Objects.requireNonNull(context.core()).leads();
+        boolean isForwarded = !Objects.requireNonNull(context.raft()).leads();
         preparing++;
         platform.urgent().execute(() -> {
             try {
@@ -69,7 +69,7 @@ public final class ManyPartWrites {
     private void end(Consumer<? super Outcome> reply, Runnable next) {
         platform.loop().execute(() -> {
             preparing--;
-            if (context.core() == null) {
+            if (context.raft() == null) {
                 reply.accept(context.notReady());
             } else {
                 next.run();

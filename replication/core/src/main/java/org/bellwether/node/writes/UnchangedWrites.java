@@ -66,24 +66,24 @@ final class UnchangedWrites {
     }
 
     /// Whether writes wait that no entry follows.
-    boolean areLast(Raft core) {
-        return !batches.isEmpty() && batches.getLast().after.equals(core.last());
+    boolean areLast(Raft raft) {
+        return !batches.isEmpty() && batches.getLast().after.equals(raft.last());
     }
 
-    void add(Raft core, ExecutedWrites writes, long heldBytes) {
-        var batch = new Batch(core.last(), writes, heldBytes);
+    void add(Raft raft, ExecutedWrites writes, long heldBytes) {
+        var batch = new Batch(raft.last(), writes, heldBytes);
         batches.addLast(batch);
         bytes += heldBytes;
         safeguards.confirmLeadership(reads, outcome -> confirmed(batch, outcome));
     }
 
     private void confirmed(Batch batch, Outcome outcome) {
-        var core = context.core();
-        if (core == null || !core.leads() || core.term() != batch.after.term()) return;
+        var raft = context.raft();
+        if (raft == null || !raft.leads() || raft.term() != batch.after.term()) return;
         batch.isConfirmed = true;
         if (!(outcome instanceof Outcome.Applied))
             PendingCall.answerAll(batch.writes.callers(), outcome);
-        applied(new Position(core.term(), tables.appliedIndex()));
+        applied(new Position(raft.term(), tables.appliedIndex()));
     }
 
     /// Called before the callers of an applied entry get their outcomes, which keeps all in order.

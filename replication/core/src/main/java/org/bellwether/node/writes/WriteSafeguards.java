@@ -55,8 +55,8 @@ public class WriteSafeguards {
     }
 
     /// Returns the last entry that can have a fenced write, whether it is committed yet or not.
-    public Position endOfFence(Raft core) {
-        return core.last();
+    public Position endOfFence(Raft raft) {
+        return raft.last();
     }
 
     /// A snapshot has no receipts, so their absence proves nothing.

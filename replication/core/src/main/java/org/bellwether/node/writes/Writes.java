@@ -160,7 +160,7 @@ public final class Writes {
     /// Whether the message is for the leader of a term in which this node does not lead. Its sender
     /// may have sent the same writes to the next leader, so they must not run here.
     private boolean isOutdated(Forward forward) {
-        var raft = context.core();
+        var raft = context.raft();
         return forward.addressee() instanceof Addressee.LeaderOfTerm addressee && (raft == null
                 || !raft.leads() || !addressee.equals(Addressee.leaderOf(raft.term())));
     }

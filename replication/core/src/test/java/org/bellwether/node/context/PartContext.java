@@ -17,26 +17,27 @@ import org.bellwether.raft.RaftConfig;
 import org.bellwether.storage.Stamp;
 import org.bellwether.transport.PeerMessage;
 
-/// For tests of one part of a node: the node around it has a core, and does nothing else. Unexpected calls fail.
+/// For tests of one part of a node: the node around it has a [Raft], and does nothing else.
+/// Unexpected calls fail.
 public class PartContext implements NodeContext {
     private final Entry membership;
-    private final Raft core;
+    private final Raft raft;
 
     public PartContext(NodeId self, Entry membership) {
         this.membership = membership;
-        this.core = new Raft(self, new RaftConfig(1, 10, 5, 1000, 1000, 1000, 4), _ -> 0,
+        this.raft = new Raft(self, new RaftConfig(1, 10, 5, 1000, 1000, 1000, 4), _ -> 0,
                 Ballot.INITIAL, Position.NONE, List.of(new Position(0, 1)), new Position(0, 1), 1,
                 List.of(), List.of(membership));
     }
 
     @Override
-    public final Raft core() {
-        return core;
+    public final Raft raft() {
+        return raft;
     }
 
     @Override
     public final void handle(Event event) {
-        core.handle(event);
+        raft.handle(event);
     }
 
     @Override

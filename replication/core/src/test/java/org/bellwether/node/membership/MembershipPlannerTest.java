@@ -48,7 +48,7 @@ class MembershipPlannerTest {
     private MembershipPlanner planner = new MembershipPlanner(A, CONFIG, new VoterRules());
     private final List<NodeId> alive = new ArrayList<>();
     private Membership membership = membership(A, B, C);
-    private Raft core = start();
+    private Raft raft = start();
 
     private static NodeId id(int number) {
         return new NodeId(new UUID(1, number));
@@ -74,24 +74,24 @@ class MembershipPlannerTest {
     /// Makes this node the leader, and lets all other nodes answer it.
     private void lead(Membership membership) {
         this.membership = membership;
-        core = start();
+        raft = start();
         for (var member : membership.members()) {
             if (member.id().equals(A)) continue;
             alive.add(member.id());
             handle(new Event.Connected(member.id()));
         }
-        while (!core.leads())
+        while (!raft.leads())
             tick();
         planner = new MembershipPlanner(A, CONFIG, new VoterRules());
         run(3 * HEARTBEAT);
         for (var peer : alive)
-            assertTrue(planner.isHeard(core, peer));
+            assertTrue(planner.isHeard(raft, peer));
     }
 
     private void run(int ticks) {
         for (int i = 1; i <= ticks; i++) {
             tick();
-            if (i % HEARTBEAT == 0) planner.onHeartbeat(core);
+            if (i % HEARTBEAT == 0) planner.onHeartbeat(raft);
         }
     }
 
@@ -101,10 +101,10 @@ class MembershipPlannerTest {
 
     /// Performs the effects of the event, and answers for the nodes that are alive.
     private void handle(Event event) {
-        var effects = core.handle(event);
+        var effects = raft.handle(event);
         effects.sendNow().forEach(sent -> answer(sent.to(), sent.message()));
         if (effects.persist() != null || !effects.sendWhenSynced().isEmpty()) {
-            handle(new Event.DiskSynced(new Synced(core.last(), core.ballot())));
+            handle(new Event.DiskSynced(new Synced(raft.last(), raft.ballot())));
             effects.sendWhenSynced().forEach(sent -> answer(sent.to(), sent.message()));
         }
     }
@@ -117,8 +117,8 @@ class MembershipPlannerTest {
             case Message.Append append -> handle(new Event.Received(peer,
                     new Message.AppendAck(append.term(), append.last())));
             case Message.Heartbeat(long term, long round, _) ->
-                handle(new Event.Received(peer, new Message.HeartbeatReply(term, round, core.last(),
-                        core.commitIndex())));
+                handle(new Event.Received(peer, new Message.HeartbeatReply(term, round, raft.last(),
+                        raft.commitIndex())));
             default -> {
             }
         }
@@ -131,21 +131,21 @@ class MembershipPlannerTest {
         lead(membership(A, B, C));
         alive.remove(C);
         var next = membership.without(B);
-        assertEquals(Safety.CHECKING, planner.safety(core, next));
+        assertEquals(Safety.CHECKING, planner.safety(raft, next));
         run(2 * HEARTBEAT);
-        assertEquals(Safety.CHECKING, planner.safety(core, next));
+        assertEquals(Safety.CHECKING, planner.safety(raft, next));
         run(TIMEOUT);
-        assertEquals(Safety.UNSAFE, planner.safety(core, next));
+        assertEquals(Safety.UNSAFE, planner.safety(raft, next));
     }
 
     @Test
     void answerToTheCheckProvesThatANodeIsAlive() {
         lead(membership(A, B, C));
         var next = membership.without(B);
-        assertEquals(Safety.CHECKING, planner.safety(core, next));
+        assertEquals(Safety.CHECKING, planner.safety(raft, next));
         run(HEARTBEAT);
-        assertEquals(Safety.SAFE, planner.safety(core, next));
-        assertEquals(Safety.CHECKING, planner.safety(core, next),
+        assertEquals(Safety.SAFE, planner.safety(raft, next));
+        assertEquals(Safety.CHECKING, planner.safety(raft, next),
                 "the next check needs new answers");
     }
 
@@ -153,17 +153,17 @@ class MembershipPlannerTest {
     void answersExpireAfterAnElectionTimeout() {
         lead(membership(A, B, C));
         var next = membership.without(B);
-        assertEquals(Safety.CHECKING, planner.safety(core, next));
+        assertEquals(Safety.CHECKING, planner.safety(raft, next));
         // The nodes answer, but the caller does not ask for the result in time.
         run(TIMEOUT + 2 * HEARTBEAT);
         alive.remove(C);
-        assertEquals(Safety.CHECKING, planner.safety(core, next));
+        assertEquals(Safety.CHECKING, planner.safety(raft, next));
     }
 
     @Test
     void changeToASoleVoterNeedsNoCheck() {
         lead(membership(A, B));
-        assertEquals(Safety.SAFE, planner.safety(core, membership.without(B)));
+        assertEquals(Safety.SAFE, planner.safety(raft, membership.without(B)));
     }
 
     @Test
@@ -171,15 +171,15 @@ class MembershipPlannerTest {
         lead(membership(A, B, C));
         alive.remove(C);
         handle(new Event.Disconnected(C));
-        assertEquals(Safety.UNSAFE, planner.safety(core, membership.without(B)));
+        assertEquals(Safety.UNSAFE, planner.safety(raft, membership.without(B)));
     }
 
     /// Returns the next membership once the liveness check has passed, or null.
     private @Nullable Membership plan() {
-        var planned = planner.nextChange(core);
+        var planned = planner.nextChange(raft);
         if (planned != null) return planned.next();
         run(HEARTBEAT);
-        planned = planner.nextChange(core);
+        planned = planner.nextChange(raft);
         return planned == null ? null : planned.next();
     }
 
@@ -215,7 +215,7 @@ class MembershipPlannerTest {
     @Test
     void predecessorIsRemovedBeforeItsSuccessorVotes() {
         lead(withSuccessor());
-        assertEquals(List.of("n1", "n2", "n3-old", "n3"), names(core.membership()));
+        assertEquals(List.of("n1", "n2", "n3-old", "n3"), names(raft.membership()));
         alive.removeAll(List.of(C, D));
         run(TIMEOUT);
         assertNull(plan());
@@ -223,8 +223,8 @@ class MembershipPlannerTest {
         run(HEARTBEAT);
         assertEquals(membership.without(C), plan());
         settle();
-        assertEquals(List.of(A, B, D), core.membership().voters());
-        assertEquals(new Member(D, "n3", true, LOST, LOST), core.membership().find(D));
+        assertEquals(List.of(A, B, D), raft.membership().voters());
+        assertEquals(new Member(D, "n3", true, LOST, LOST), raft.membership().find(D));
     }
 
     @Test
@@ -241,8 +241,8 @@ class MembershipPlannerTest {
         alive.remove(D);
         run(STEADY);
         settle();
-        assertEquals(List.of(A, B, C), core.membership().voters());
-        assertEquals(List.of("n1", "n2", "n3"), names(core.membership()));
+        assertEquals(List.of(A, B, C), raft.membership().voters());
+        assertEquals(List.of("n1", "n2", "n3"), names(raft.membership()));
     }
 
     @Test
@@ -250,20 +250,20 @@ class MembershipPlannerTest {
         var elsewhere = new Address("elsewhere", 1);
         lead(withSuccessor().withAddresses(C, elsewhere, elsewhere, RespAddresses.NONE));
         settle();
-        assertEquals(List.of(A, B, C), core.membership().voters());
-        assertNull(core.membership().members().getLast().replaces());
+        assertEquals(List.of(A, B, C), raft.membership().voters());
+        assertNull(raft.membership().members().getLast().replaces());
     }
 
     @Test
     void voteMovesToASteadyLearnerInAnotherZone() {
         lead(inZones("a", "a", "b", "c"));
         assertEquals(List.of("zone a has 2 of 3 voters: writes stop if it fails"),
-                PlacementWarnings.of(core.membership().members()));
+                PlacementWarnings.of(raft.membership().members()));
         assertNull(plan());
         run(STEADY);
         settle();
-        assertEquals(List.of(A, C, D), core.membership().voters());
-        assertEquals(List.of(), PlacementWarnings.of(core.membership().members()));
+        assertEquals(List.of(A, C, D), raft.membership().voters());
+        assertEquals(List.of(), PlacementWarnings.of(raft.membership().members()));
     }
 
     @Test
@@ -278,9 +278,9 @@ class MembershipPlannerTest {
         lead(inZones("a", "b", "c").withPlacement(D,
                 new Placement("a", Placement.Duty.PREFERRED_LEADER)));
         run(STEADY);
-        assertNull(planner.nextLeader(core));
+        assertNull(planner.nextLeader(raft));
         settle();
-        assertEquals(D, planner.nextLeader(core));
+        assertEquals(D, planner.nextLeader(raft));
     }
 
     @Test
@@ -289,7 +289,7 @@ class MembershipPlannerTest {
         alive.remove(C);
         run(DEAD);
         assertNull(plan());
-        assertNull(planner.caughtUpLearner(core, C));
+        assertNull(planner.caughtUpLearner(raft, C));
     }
 
     /// If a dead learner was promoted, only one of two voters would be alive.
@@ -297,12 +297,12 @@ class MembershipPlannerTest {
     void learnerIsPromotedOnlyOnceItAnswers() {
         lead(membership(A).withLearner(member(B, false), new UUID(0, 9)));
         alive.remove(B);
-        assertNull(planner.nextChange(core));
+        assertNull(planner.nextChange(raft));
         run(2 * HEARTBEAT);
-        assertNull(planner.nextChange(core));
+        assertNull(planner.nextChange(raft));
         alive.add(B);
         run(HEARTBEAT);
-        var planned = planner.nextChange(core);
+        var planned = planner.nextChange(raft);
         assertNotNull(planned);
         assertEquals(List.of(A, B), planned.next().voters());
     }
@@ -312,9 +312,9 @@ class MembershipPlannerTest {
         lead(membership(A, B, C, D).withVotersTarget(3));
         alive.remove(D);
         run(DEAD);
-        assertNull(planner.nextChange(core));
+        assertNull(planner.nextChange(raft));
         run(HEARTBEAT);
-        var planned = planner.nextChange(core);
+        var planned = planner.nextChange(raft);
         assertNotNull(planned);
         assertEquals(member(D, true), planned.dead());
         assertEquals(List.of(A, B, C), planned.next().voters());

@@ -167,7 +167,7 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
         fetch.received(SENDER, new SnapshotSlice(transfer(), 1, true, new byte[0]));
         runBackground();
         assertFalse(fetch.isUnderWay());
-        assertEquals(50, core().appliedIndex());
+        assertEquals(50, raft().appliedIndex());
     }
 
     /// A disk error on this node is not the sender's fault, and does not stop the node.
@@ -177,14 +177,14 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
         fetchSnapshot();
         assertFalse(fetch.isUnderWay());
         assertEquals(0, tables.appliedIndex());
-        assertEquals(1, core().appliedIndex());
+        assertEquals(1, raft().appliedIndex());
         assertEquals(List.of(), refusals);
         fetch.begin(SENDER);
         assertFalse(fetch.isUnderWay(), "the retry must wait");
         pass(Duration.ofSeconds(1));
         tables.corruptsRestores = false;
         fetchSnapshot();
-        assertEquals(50, core().appliedIndex());
+        assertEquals(50, raft().appliedIndex());
     }
 
     private void fetchSnapshot() {

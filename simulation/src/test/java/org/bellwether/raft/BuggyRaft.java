@@ -6,9 +6,9 @@ import java.util.function.Predicate;
 import org.bellwether.api.NodeId;
 import org.bellwether.log.Recovered;
 
-/// Cores that each break one rule of Raft. The simulation must find every one.
-public final class BuggyCore {
-    private BuggyCore() {}
+/// Variants of Raft that each break one rule. The simulation must find every one.
+public final class BuggyRaft {
+    private BuggyRaft() {}
 
     private abstract static class Standard extends Raft {
         Standard(NodeId self, RaftConfig config, RandomSource random, Recovered recovered) {
@@ -208,7 +208,8 @@ public final class BuggyCore {
             private Envelope numbered(Envelope envelope) {
                 if (!(envelope.message() instanceof Message.ReadRequest request)) return envelope;
                 asked = request.ticket();
-                // Starts at the core's random number. Otherwise a reply from before a restart would count: a second bug.
+                // Starts at Raft's random number. Otherwise a reply from before a restart would
+                // count: a second bug.
                 if (copies == 0) copies = asked;
                 return new Envelope(envelope.to(),
                         new Message.ReadRequest(request.term(), ++copies));

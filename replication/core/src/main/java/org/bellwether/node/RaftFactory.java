@@ -6,10 +6,10 @@ import org.bellwether.raft.Raft;
 import org.bellwether.raft.RaftConfig;
 import org.bellwether.raft.RandomSource;
 
-/// Creates a consensus core from the recovered log.
+/// Creates a [Raft] from the recovered log.
 @FunctionalInterface
-public interface CoreFactory {
-    CoreFactory STANDARD = (self, config, dice, recovered) -> new Raft(self, config, dice,
+public interface RaftFactory {
+    RaftFactory STANDARD = (self, config, dice, recovered) -> new Raft(self, config, dice,
             recovered.ballot(), recovered.base(), recovered.termStarts(), recovered.last(),
             recovered.commitIndex(), recovered.tail(), recovered.memberships());
 
