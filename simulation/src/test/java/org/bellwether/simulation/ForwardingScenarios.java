@@ -56,7 +56,8 @@ final class ForwardingScenarios {
         int old = cluster.awaitLeader();
         cluster.awaitMessage("a follower accepts an offer",
                 (_, _, message) -> message instanceof PeerMessage.WaitRequests waits
-                        && waits.requests().stream().anyMatch(WaitRequest.Accept.class::isInstance));
+                        && waits.requests().stream()
+                                .anyMatch(WaitRequest.Accept.class::isInstance));
         cluster.handOver(old, cluster.after(old));
     }
 

@@ -55,7 +55,8 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         withRaft(BuggyRaft::changesMembershipTooEarly)),
 
                 new PlantedBug("learner campaigns", ReplicationScenarios.LEARNERS_AHEAD,
-                        "is no voter in its own membership", withRaft(BuggyRaft::campaignsAsLearner)),
+                        "is no voter in its own membership",
+                        withRaft(BuggyRaft::campaignsAsLearner)),
 
                 new PlantedBug("sync skipped", ReplicationScenarios.SLOW_DISKS,
                         "which its disk has not synced",
@@ -148,7 +149,8 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 
-                new PlantedBug("claim outlives its term", ForwardingScenarios.ACCEPTANCE_IN_TRANSFER,
+                new PlantedBug("claim outlives its term",
+                        ForwardingScenarios.ACCEPTANCE_IN_TRANSFER,
                         "has lost a job|is not linearizable",
                         Wiring.REAL.withOrders(() -> new WriteOrder() {
                             @Override

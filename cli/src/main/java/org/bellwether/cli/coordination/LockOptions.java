@@ -28,7 +28,8 @@ final class LockOptions {
     }
 
     LockSteps stepsFor(String key, String value) {
-        var nodeTimeout = Duration.ofMillis(Math.max(NODE_TIMEOUT_MILLIS_MIN, ttl().toMillis() / 10));
+        var nodeTimeout = Duration
+                .ofMillis(Math.max(NODE_TIMEOUT_MILLIS_MIN, ttl().toMillis() / 10));
         return new HttpLockSteps(new RoamingClient(nodes),
                 new RoamingClient(nodes, first -> nodes.impatientClientOf(first, nodeTimeout)), key,
                 value);

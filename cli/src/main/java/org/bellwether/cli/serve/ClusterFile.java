@@ -170,7 +170,8 @@ final class ClusterFile {
             switch (name) {
                 case "password-file" -> digests.add(digestIn(file.resolveSibling(value)));
                 case "prefix" ->
-                    rules.addAll(rulesFor(value, Permission.READ, Permission.WRITE, Permission.CHANNEL));
+                    rules.addAll(
+                            rulesFor(value, Permission.READ, Permission.WRITE, Permission.CHANNEL));
                 case "read" -> rules.addAll(rulesFor(value, Permission.READ));
                 case "write" -> rules.addAll(rulesFor(value, Permission.WRITE));
                 case "channel" -> rules.addAll(rulesFor(value, Permission.CHANNEL));
@@ -178,7 +179,8 @@ final class ClusterFile {
             }
         });
         var name = section.heading().substring(USER.length());
-        if (flags.getOrDefault("metrics", false)) rules.add(new Rule(Permission.METRICS, Bytes.EMPTY));
+        if (flags.getOrDefault("metrics", false))
+            rules.add(new Rule(Permission.METRICS, Bytes.EMPTY));
         if (flags.getOrDefault("admin", name.equals(InitialSecurity.ADMIN))) rules.add(Rule.ADMIN);
         require(users.size() < Declaration.USERS_MAX,
                 "a cluster file has at most " + Declaration.USERS_MAX + " users");
@@ -196,7 +198,8 @@ final class ClusterFile {
     private static List<Rule> rulesFor(String prefix, Permission... permissions) {
         require(!prefix.endsWith("*"),
                 "a prefix is not a pattern: omit the *; \"\" matches all");
-        return Stream.of(permissions).map(permission -> new Rule(permission, Bytes.utf8(prefix))).toList();
+        return Stream.of(permissions).map(permission -> new Rule(permission, Bytes.utf8(prefix)))
+                .toList();
     }
 
     /// Afterwards, errors refer to the section's heading.

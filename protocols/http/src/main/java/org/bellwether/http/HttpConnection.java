@@ -202,7 +202,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             logInBeforeBody(request);
         }
         writes.received(body.isLarge() ? 0 : body.length());
-        if (body.isLarge() ? isFull() : writes.stopsReading()) channel().config().setAutoRead(false);
+        if (body.isLarge() ? isFull() : writes.stopsReading())
+            channel().config().setAutoRead(false);
         if (!channel().isWritable()) onBackedUp();
     }
 

@@ -269,7 +269,8 @@ class CoordinationHttpTest {
         var authorities = List.of(Certificates.createAuthority(0));
         var bob = LoginHttpTest.user("bob", new Rule(Permission.WRITE, mine));
         server.secure(new SecuritySettings(true, authorities, List.of(), List.of(bob,
-                LoginHttpTest.user("ann", new Rule(Permission.READ, mine), new Rule(Permission.WRITE, mine))),
+                LoginHttpTest.user("ann", new Rule(Permission.READ, mine),
+                        new Rule(Permission.WRITE, mine))),
                 List.of()));
         String[] asAnn = {"Authorization", LoginHttpTest.basic("ann", "ann-password")};
         String[] asBob = {"Authorization", LoginHttpTest.basic("bob", "bob-password")};
@@ -282,7 +283,8 @@ class CoordinationHttpTest {
         var watch = watch("prefix=app:", asAnn);
         assertEquals("ready 0", next(watch));
         server.secure(new SecuritySettings(true, authorities, List.of(),
-                List.of(bob, LoginHttpTest.user("ann", new Rule(Permission.WRITE, mine))), List.of()));
+                List.of(bob, LoginHttpTest.user("ann", new Rule(Permission.WRITE, mine))),
+                List.of()));
         server.put("/v1/kv/app:secret", "", asBob);
         assertEquals("refused", next(watch));
         assertFalse(watch.hasNext());

@@ -92,7 +92,8 @@ class RoutePermissionsTest {
         var others = new ArrayList<Rule>();
         for (var permission : Permission.values()) {
             users.add(LoginHttpTest.user(permission.name().toLowerCase(Locale.ROOT),
-                    new Rule(permission, permission.hasPrefix() ? Bytes.utf8("app:") : Bytes.EMPTY)));
+                    new Rule(permission,
+                            permission.hasPrefix() ? Bytes.utf8("app:") : Bytes.EMPTY)));
             if (permission.hasPrefix()) others.add(new Rule(permission, Bytes.utf8("other:")));
         }
         users.add(LoginHttpTest.user(NEIGHBOUR, others.toArray(Rule[]::new)));

@@ -289,7 +289,8 @@ class AclTest extends FakeNodeFixture {
                 "scan 0", "swapdb 0 1", "sort k", "sort_ro k", "restore k 0 x", "llen k",
                 "sadd k m", "zcard k", "xlen k", "geopos k", "config get x", "acl list", "eval x 0",
                 "fcall_ro f 0", "script load x"));
-        for (var needed : List.of(Set.of(Permission.READ), Set.of(Permission.WRITE), Set.of(Permission.CHANNEL),
+        for (var needed : List.of(Set.of(Permission.READ), Set.of(Permission.WRITE),
+                Set.of(Permission.CHANNEL),
                 Set.of(Permission.READ, Permission.WRITE))) {
             requests.addAll(CommandPermissionsTest
                     .split(Objects.requireNonNull(CommandPermissionsTest.REQUESTS.get(needed))));

@@ -79,8 +79,9 @@ class CollectionPermissionsTest extends FakeNodeFixture {
 
     @BeforeEach
     void logIn() throws Exception {
-        node.set(UsersTest.with(ADMIN, user("tried", rule(Permission.READ, "R"), rule(Permission.WRITE, "W"),
-                rule(Permission.READ, "B"), rule(Permission.WRITE, "B"))));
+        node.set(UsersTest.with(ADMIN,
+                user("tried", rule(Permission.READ, "R"), rule(Permission.WRITE, "W"),
+                        rule(Permission.READ, "B"), rule(Permission.WRITE, "B"))));
         assertEquals("+OK", client.say("AUTH admin pw"));
     }
 

@@ -80,7 +80,8 @@ class CommandPermissionsTest extends FakeNodeFixture {
                     function delete x, function flush, function restore x,
                     import apply x y, import state, psync ? -1, replconf capa eof, sync""");
     /// These need their permission for all keys.
-    private static final Map<String, Permission> ON_ALL_KEYS = Map.of("dbsize", Permission.READ, "flushall",
+    private static final Map<String, Permission> ON_ALL_KEYS = Map.of("dbsize", Permission.READ,
+            "flushall",
             Permission.WRITE, "flushdb", Permission.WRITE, "swapdb 0 1", Permission.WRITE);
     private static final List<String> BEFORE_LOGIN = List.of("auth admin pw",
             "hello 2 auth admin pw", "quit", "reset");
@@ -108,7 +109,8 @@ class CommandPermissionsTest extends FakeNodeFixture {
         REQUESTS.forEach((needed, requests) -> split(requests)
                 .forEach(request -> cases.add(new Case(request, needed, Scope.NAMED))));
         ON_ALL_KEYS.forEach(
-                (request, permission) -> cases.add(new Case(request, Set.of(permission), Scope.ALL)));
+                (request, permission) -> cases
+                        .add(new Case(request, Set.of(permission), Scope.ALL)));
         cases.add(new Case("function load x", Set.of(Permission.WRITE), Scope.ANY));
         BEFORE_LOGIN.forEach(request -> cases.add(new Case(request, Set.of(), Scope.NAMED)));
         cases.sort((one, other) -> one.request.compareTo(other.request));
@@ -143,8 +145,9 @@ class CommandPermissionsTest extends FakeNodeFixture {
 
     @Test
     void commandRunsExactlyWithItsPermissions() throws Exception {
-        var sets = new ArrayList<Set<Permission>>(List.of(Set.of(), Set.of(Permission.READ, Permission.WRITE),
-                EnumSet.complementOf(EnumSet.of(Permission.ADMIN))));
+        var sets = new ArrayList<Set<Permission>>(
+                List.of(Set.of(), Set.of(Permission.READ, Permission.WRITE),
+                        EnumSet.complementOf(EnumSet.of(Permission.ADMIN))));
         for (var permission : Permission.values())
             sets.add(Set.of(permission));
         var wrong = new TreeMap<String, Object>();
@@ -159,7 +162,8 @@ class CommandPermissionsTest extends FakeNodeFixture {
                     var reply = run(each.request);
                     if (reply.startsWith("-NOPERM") == each.isAllowed(permissions, prefix)
                             || reply.matches("-ERR (wrong number|unknown|syntax).*"))
-                        wrong.put(each.request + " with " + permissions + " on '" + prefix + "'", reply);
+                        wrong.put(each.request + " with " + permissions + " on '" + prefix + "'",
+                                reply);
                 }
             }
         }

@@ -28,8 +28,10 @@ import org.junit.jupiter.api.Timeout;
 /// A user learns nothing of the keys outside its prefixes. The fixture's client is an administrator.
 @Timeout(120)
 class OtherUsersKeysTest extends FakeNodeFixture {
-    private static final User ANNE = user("anne", rule(Permission.READ, "d:"), rule(Permission.READ, "b:"),
-            rule(Permission.READ, "b:1"), rule(Permission.WRITE, "c:"), rule(Permission.CHANNEL, "__key"));
+    private static final User ANNE = user("anne", rule(Permission.READ, "d:"),
+            rule(Permission.READ, "b:"),
+            rule(Permission.READ, "b:1"), rule(Permission.WRITE, "c:"),
+            rule(Permission.CHANNEL, "__key"));
     private static final List<String> OWN = List.of("b:1", "b:2", "b:3", "d:1", "d:2");
 
     private RespClient anne;

@@ -140,11 +140,13 @@ final class NodeWiring {
                 platform.firstRequestId());
         this.queues = new QueueMonitor(new QueueParts(limits, platform, local, context,
                 cycles::callsWaitingFor, cycles::popExceededLimit));
-        this.writes = new Writes(new WriteParts(settings, platform, local, transport, replaceable.writeOrder(),
+        this.writes = new Writes(new WriteParts(settings, platform, local, transport,
+                replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), cycles,
                 replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
                 queues));
-        this.largeValues = new LargeValueWrites(limits, loop, platform.random(), local, cycles::store,
+        this.largeValues = new LargeValueWrites(limits, loop, platform.random(), local,
+                cycles::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
                 context, maintenance::scan, maintenance::readLong,

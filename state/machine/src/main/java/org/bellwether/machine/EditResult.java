@@ -46,7 +46,8 @@ sealed interface EditResult {
             case Amendment.Add _ -> fault(Fault.NOT_AN_INTEGER);
             case Amendment.AddDecimal _ -> fault(Fault.NOT_A_DECIMAL);
             case Amendment.Append(var bytes) -> overwriteLarge(length, length, bytes);
-            case Amendment.Overwrite(int offset, var bytes) -> overwriteLarge(length, offset, bytes);
+            case Amendment.Overwrite(int offset, var bytes) ->
+                overwriteLarge(length, offset, bytes);
         };
     }
 

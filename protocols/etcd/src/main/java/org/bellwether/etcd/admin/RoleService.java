@@ -150,7 +150,8 @@ record RoleService(EtcdNode node, AuthService users) {
 
     private void describe(Rpc rpc, RoleRequest request) {
         var rules = request.getRole().equals(ROOT)
-                ? List.of(new Rule(Permission.READ, Bytes.EMPTY), new Rule(Permission.WRITE, Bytes.EMPTY))
+                ? List.of(new Rule(Permission.READ, Bytes.EMPTY),
+                        new Rule(Permission.WRITE, Bytes.EMPTY))
                 : visibleUser(rpc, request.getRole()).rules();
         var response = RoleResponse.newBuilder().setHeader(node.header());
         rules.stream().filter(RoleService::isAboutKeys).map(Rule::prefix).distinct().sorted()
@@ -160,7 +161,8 @@ record RoleService(EtcdNode node, AuthService users) {
         rpc.answer(response.build());
     }
 
-    private static org.bellwether.etcd.proto.Permission.Kind kindOf(Bytes prefix, List<Rule> rules) {
+    private static org.bellwether.etcd.proto.Permission.Kind kindOf(Bytes prefix,
+            List<Rule> rules) {
         if (!rules.contains(new Rule(Permission.WRITE, prefix))) return READ;
         return rules.contains(new Rule(Permission.READ, prefix))
                 ? READWRITE

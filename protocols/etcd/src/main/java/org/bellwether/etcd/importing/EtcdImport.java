@@ -232,7 +232,8 @@ public final class EtcdImport {
                     isHistoryChecked = false;
                     if (isFirst || writer.writes() != writes) failingSince = System.nanoTime();
                     writes = writer.writes();
-                    if (retryTimeout != null && System.nanoTime() - failingSince > retryTimeout.toNanos())
+                    if (retryTimeout != null
+                            && System.nanoTime() - failingSince > retryTimeout.toNanos())
                         throw broken;
                     reporter.progress("trying again: " + broken.getMessage());
                 } catch (InterruptedException interrupted) {

@@ -70,7 +70,8 @@ public final class WriteQueue {
 
     /// @param memory         of all clients of the port
     /// @param hasGracePeriod whether the clients choose no timeouts; see [PatientCaller]
-    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory, boolean hasGracePeriod) {
+    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory,
+            boolean hasGracePeriod) {
         this.hasGracePeriod = hasGracePeriod;
         this.memory = memory;
         this.incompleteBytesMax = memory.bytesMax() / INCOMPLETE_SHARE_DIVISOR;

@@ -80,20 +80,23 @@ public final class Access {
     /// Whether the client has this permission for one key or channel. The empty name stands for
     /// all.
     public boolean allows(Permission permission, Bytes name) {
-        return allowsAll(permission, name) || !acl.globs().isEmpty() && allows(AclRules.kind(permission))
-                && acl.matches(permission, name);
+        return allowsAll(permission, name)
+                || !acl.globs().isEmpty() && allows(AclRules.kind(permission))
+                        && acl.matches(permission, name);
     }
 
     /// Whether this is one of the user's patterns of channels, letter by letter.
     public boolean hasChannelPattern(Bytes pattern) {
         return acl.globs().stream()
-                .anyMatch(glob -> glob.permission() == Permission.CHANNEL && glob.text().equals(pattern));
+                .anyMatch(glob -> glob.permission() == Permission.CHANNEL
+                        && glob.text().equals(pattern));
     }
 
     /// Whether the client has this permission for every name that starts with `name`.
     public boolean allowsAll(Permission permission, Bytes name) {
         // `ACL SETUSER` can make an administrator without channels.
-        if (permission == Permission.CHANNEL) return allows(CommandKind.PUBSUB) && acl.covers(permission, name);
+        if (permission == Permission.CHANNEL)
+            return allows(CommandKind.PUBSUB) && acl.covers(permission, name);
         if (isAdmin) return true;
         for (var rule : rules)
             if (rule.covers(permission, name)) return true;
@@ -119,7 +122,8 @@ public final class Access {
 
     private Stream<GlobRule> globsFor(Permission permission) {
         return acl.globs().stream()
-                .filter(glob -> glob.permission() == permission && allows(AclRules.kind(permission)));
+                .filter(glob -> glob.permission() == permission
+                        && allows(AclRules.kind(permission)));
     }
 
     /// Returns prefixes within which all keys lie that start with `within` and that the client may read.
@@ -127,7 +131,8 @@ public final class Access {
     public List<Bytes> readablePrefixes(Bytes within) {
         if (allowsAll(Permission.READ, within)) return List.of(within);
         var sorted = Stream.concat(
-                rules.stream().filter(rule -> rule.permission() == Permission.READ).map(Rule::prefix),
+                rules.stream().filter(rule -> rule.permission() == Permission.READ)
+                        .map(Rule::prefix),
                 globsFor(Permission.READ).map(GlobRule::prefix))
                 .map(prefix -> within.startsWith(prefix) ? within : prefix)
                 .filter(prefix -> prefix.startsWith(within)).sorted().toList();
@@ -140,7 +145,8 @@ public final class Access {
     /// Returns the prefixes for all of whose keys the client has a permission, sorted.
     public List<Bytes> prefixesWith(Permission permission) {
         if (allowsAll(permission, Bytes.EMPTY)) return List.of(Bytes.EMPTY);
-        return rules.stream().filter(rule -> rule.permission() == permission).map(Rule::prefix).distinct()
+        return rules.stream().filter(rule -> rule.permission() == permission).map(Rule::prefix)
+                .distinct()
                 .sorted()
                 .toList();
     }
@@ -200,14 +206,17 @@ public final class Access {
 
     /// @param patternSuffices whether a key pattern gives the permission, whatever commands the
     ///                        user may run
-    private Refusal.@Nullable Forbidden check(Permission permission, Bytes key, boolean patternSuffices) {
+    private Refusal.@Nullable Forbidden check(Permission permission, Bytes key,
+            boolean patternSuffices) {
         return patternSuffices && acl.matches(permission, key) ? null : check(permission, key);
     }
 
     private Refusal.@Nullable Forbidden check(Permission permission, KeyRange range) {
         if (range.isOneKey()) return check(permission, range.from());
         if (permission == Permission.READ) return checkListing(range.prefix());
-        return allowsAll(permission, range.prefix()) ? null : forbidden("change all keys of this range");
+        return allowsAll(permission, range.prefix())
+                ? null
+                : forbidden("change all keys of this range");
     }
 
     /// Returns null if the client may read all these keys.

@@ -178,9 +178,10 @@ public final class AclText {
             return "~*";
         var reading = patterns(acl, Permission.READ).toList();
         var writing = patterns(acl, Permission.WRITE).toList();
-        return patterns(acl, Permission.READ, Permission.WRITE).map(pattern -> (!writing.contains(pattern)
-                ? "%R~"
-                : reading.contains(pattern) ? "~" : "%W~") + pattern)
+        return patterns(acl, Permission.READ, Permission.WRITE)
+                .map(pattern -> (!writing.contains(pattern)
+                        ? "%R~"
+                        : reading.contains(pattern) ? "~" : "%W~") + pattern)
                 .collect(Collectors.joining(" "));
     }
 

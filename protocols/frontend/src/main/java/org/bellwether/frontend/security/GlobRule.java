@@ -40,7 +40,8 @@ public final class GlobRule {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof GlobRule rule && permission == rule.permission && text.equals(rule.text);
+        return other instanceof GlobRule rule && permission == rule.permission
+                && text.equals(rule.text);
     }
 
     @Override

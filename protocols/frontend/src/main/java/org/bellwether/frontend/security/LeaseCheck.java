@@ -88,9 +88,10 @@ public final class LeaseCheck {
 
     private @Nullable Outcome refusalAfter(Outcome answer) {
         if (answer instanceof Outcome.Applied(Result.Leased lease, var _)) {
-            return lease.keys().stream().allMatch(key -> login.access().allows(Permission.WRITE, key))
-                    ? null
-                    : FORBIDDEN;
+            return lease.keys().stream()
+                    .allMatch(key -> login.access().allows(Permission.WRITE, key))
+                            ? null
+                            : FORBIDDEN;
         }
         // The write reports a missing lease itself, unless it is a repetition or does not use it.
         if (answer instanceof Outcome.Refused(Refusal.NoLease _)) return null;

@@ -154,7 +154,8 @@ final class UserChange {
 
     /// Adds prefixes that are not text in a field of their own.
     private static void add(JsonObject permissions, String name, List<Bytes> prefixes) {
-        permissions.with(name, prefixes.stream().filter(UserChange::isText).map(Bytes::toUtf8).toList());
+        permissions.with(name,
+                prefixes.stream().filter(UserChange::isText).map(Bytes::toUtf8).toList());
         var binary = prefixes.stream().filter(prefix -> !isText(prefix))
                 .map(prefix -> Base64.getEncoder().encodeToString(prefix.array())).toList();
         if (!binary.isEmpty()) permissions.with(name + BASE64, binary);

@@ -76,6 +76,7 @@ final class CommandRuleList {
         var word = rule.word();
         return AclText.COMMANDS.containsKey(word) || rule.allows() && !word.equals("client|list")
                 && (word.equals("@connection")
-                        || named(word).stream().allMatch(each -> each.permissions().kind() == null));
+                        || named(word).stream()
+                                .allMatch(each -> each.permissions().kind() == null));
     }
 }

@@ -47,7 +47,8 @@ final class ImportCommands {
     }
 
     private static CommandRow row(String name, int arity) {
-        return SERVER.command("import|" + name, arity, ADMIN, NOSCRIPT).needs(AccessRequirement.ADMIN)
+        return SERVER.command("import|" + name, arity, ADMIN, NOSCRIPT)
+                .needs(AccessRequirement.ADMIN)
                 .with(ServedCommand.Trait.NOT_IN_TRANSACTION);
     }
 

@@ -36,7 +36,8 @@ final class PubSubCommands {
 
     static List<ServedCommand> rows() {
         return List.of(
-                subscription("psubscribe", -2, AccessRequirement.PATTERNS, PubSubCommands::psubscribe)
+                subscription("psubscribe", -2, AccessRequirement.PATTERNS,
+                        PubSubCommands::psubscribe)
                         .since("2.0.0", "Subscribes to the channels that match patterns."),
                 CHANNELS.command("publish", 3, PUBSUB, LOADING, STALE, FAST)
                         .needs(AccessRequirement.CHANNEL)
@@ -44,7 +45,8 @@ final class PubSubCommands {
                                 out))
                         .cost("O(N) where N is the number of subscribers.")
                         .since("2.0.0", "Sends a message to a channel."),
-                subscription("punsubscribe", -1, AccessRequirement.LOGIN, PubSubCommands::punsubscribe)
+                subscription("punsubscribe", -1, AccessRequirement.LOGIN,
+                        PubSubCommands::punsubscribe)
                         .since("2.0.0", "Unsubscribes from patterns."),
                 CHANNELS.command("pubsub", -2).subcommands(List.of(
                         about("channels", -2).immediate(channels(false)).cost(PER_CHANNEL)

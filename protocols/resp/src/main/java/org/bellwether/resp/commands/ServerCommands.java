@@ -32,7 +32,8 @@ final class ServerCommands {
         return List.of(
                 SERVER.command("module", -2).subcommands(List.of(
                         SERVER.command("module|list", 2, ADMIN, NOSCRIPT)
-                                .tips("nondeterministic_output_order").needs(AccessRequirement.LOGIN)
+                                .tips("nondeterministic_output_order")
+                                .needs(AccessRequirement.LOGIN)
                                 .immediate((_, _, out) -> out.array(0))
                                 .since("4.0.0", "Returns an empty list.")))
                         .since("4.0.0", "Commands about modules, of which there are none."),

@@ -41,7 +41,8 @@ final class RequestTracking {
     void trackReadsOf(List<RespRequest> requests) {
         var access = session.access();
         readKeys = requests.stream().filter(each -> each.denialBeforeStart() == null)
-                .flatMap(RespRequest::readKeys).filter(key -> access.hasPattern(Permission.READ, key))
+                .flatMap(RespRequest::readKeys)
+                .filter(key -> access.hasPattern(Permission.READ, key))
                 .toList();
         tracking.onRead(readKeys);
     }

@@ -29,7 +29,9 @@ public enum AccessRequirement {
     public Bytes refusedChannel(Access access, Arguments arguments) {
         if (this == LOGIN || this == KEYS || this == ANY_WRITE || this == ADMIN) return null;
         if (this == CHANNEL)
-            return ChannelPermissions.mayPublish(access, arguments.bytes(1)) ? null : arguments.bytes(1);
+            return ChannelPermissions.mayPublish(access, arguments.bytes(1))
+                    ? null
+                    : arguments.bytes(1);
         for (var name : arguments.allBytes()) {
             boolean isAllowed = this == PATTERNS
                     ? ChannelPermissions.maySubscribeToPattern(access, name)

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param kind by which `ACL SETUSER` allows the command; null if every user may run it
 /// @param words by which a rule can name the command
-public record CommandPermissions(CommandSpec spec, AccessRequirement requirement, @Nullable CommandKind kind,
+public record CommandPermissions(CommandSpec spec, AccessRequirement requirement,
+        @Nullable CommandKind kind,
         Set<String> words) {
     /// The commands of administrators that change nothing, beside the node's own figures.
     private static final Set<String> OBSERVING = Set.of("config|get", "slowlog", "latency",
@@ -122,7 +123,8 @@ public record CommandPermissions(CommandSpec spec, AccessRequirement requirement
     /// Whether `CLIENT LIST` shows the connections of other users.
     public static boolean seesAllClients(Access access) {
         return access.isAdmin()
-                || access.hasRuleFor(OF_CLIENT_LIST) && access.hasPattern(Permission.READ, Bytes.EMPTY);
+                || access.hasRuleFor(OF_CLIENT_LIST)
+                        && access.hasPattern(Permission.READ, Bytes.EMPTY);
     }
 
     /// The command, key or channel for which a request was refused.

@@ -334,7 +334,8 @@ public final class RequestParser {
 
     private ParseResult tooLarge() {
         var names = arguments.length == 0 ? new byte[][]{EMPTY} : arguments;
-        var parsed = new ParseResult.TooLarge(Arguments.of(names), largeArgument, largeArgumentBytes,
+        var parsed = new ParseResult.TooLarge(Arguments.of(names), largeArgument,
+                largeArgumentBytes,
                 argumentsAnnounced, bytesAnnounced);
         arguments = NO_ARGUMENTS;
         argumentsAnnounced = 0;

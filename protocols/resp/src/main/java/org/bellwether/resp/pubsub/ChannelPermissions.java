@@ -95,6 +95,7 @@ public final class ChannelPermissions {
     /// The message on a keyevent channel is a key.
     static boolean mayReceive(Access access, Bytes channel, Bytes message) {
         return maySee(access, channel)
-                && (prefixLength(channel, KEYEVENT) == 0 || access.allows(Permission.READ, message));
+                && (prefixLength(channel, KEYEVENT) == 0
+                        || access.allows(Permission.READ, message));
     }
 }

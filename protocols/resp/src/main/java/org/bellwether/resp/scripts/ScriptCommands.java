@@ -96,7 +96,8 @@ public final class ScriptCommands {
                         .since("2.6.0", "Removes all scripts from all nodes."),
                 kill("script|kill", "2.6.0"),
                 SCRIPTING.command(LOAD, 3, NOSCRIPT, STALE).tips(ALL_NODES, ALL_SUCCEEDED)
-                        .needs(AccessRequirement.LOGIN).exclusive(this::load, this::loadInTransaction)
+                        .needs(AccessRequirement.LOGIN)
+                        .exclusive(this::load, this::loadInTransaction)
                         .cost(PER_BYTE).since("2.6.0", "Stores a script on all nodes."));
     }
 

@@ -99,7 +99,8 @@ public final class CommandRow extends SpecBuilder<CommandRow> {
         if (requirement == null && action != null)
             throw new IllegalStateException("the command " + spec.name() + " states no permission");
         return new ServedCommand(spec, HelpCommand.after(subcommands, spec), action,
-                new CommandPermissions(spec, requirement == null ? AccessRequirement.LOGIN : requirement),
+                new CommandPermissions(spec,
+                        requirement == null ? AccessRequirement.LOGIN : requirement),
                 traits, inScript);
     }
 }

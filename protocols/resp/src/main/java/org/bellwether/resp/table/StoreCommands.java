@@ -33,7 +33,8 @@ public final class StoreCommands {
                 definition.subcommands().list().stream().map(each -> served(each, List.of())),
                 more.stream().filter(each -> each.name().startsWith(spec.name() + "|"))).toList();
         return new ServedCommand(spec, HelpCommand.after(subcommands, spec), action,
-                new CommandPermissions(spec, action == null ? AccessRequirement.LOGIN : AccessRequirement.KEYS),
+                new CommandPermissions(spec,
+                        action == null ? AccessRequirement.LOGIN : AccessRequirement.KEYS),
                 Set.of());
     }
 }

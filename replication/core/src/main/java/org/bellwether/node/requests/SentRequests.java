@@ -129,7 +129,8 @@ public final class SentRequests {
 
     /// @param caller gets [Outcome.NotLeader] if the acceptance has taken nothing. It must call
     ///               [#removeAcceptance] when it gets an outcome, from here or elsewhere
-    public void addAcceptance(RequestId.BlockedPop id, KnownLeader leader, Consumer<Outcome> caller) {
+    public void addAcceptance(RequestId.BlockedPop id, KnownLeader leader,
+            Consumer<Outcome> caller) {
         var acceptance = new SentAcceptance(id, leader, ticks, caller);
         acceptance.dueTick = ticks
                 + config.ticks(Limits.WAIT_LEADER_TIMEOUT.plus(config.electionTimeout()));
@@ -350,6 +351,7 @@ public final class SentRequests {
     }
 
     private boolean isWaiting(SentRequest request) {
-        return request.equals((request instanceof SentAcceptance ? acceptances : forwards).get(request.id));
+        return request.equals(
+                (request instanceof SentAcceptance ? acceptances : forwards).get(request.id));
     }
 }

@@ -43,7 +43,8 @@ final class PendingPop extends PendingWait {
 
     @Override
     public boolean isBlocked() {
-        return !isAnswered() && (place != null && isChecked || !hasAccepted() && !owner.hasLeader());
+        return !isAnswered()
+                && (place != null && isChecked || !hasAccepted() && !owner.hasLeader());
     }
 
     @Override

@@ -208,7 +208,8 @@ final class WaitQueues {
     }
 
     private void rejectEarlyAcceptance(QueuedCall call) {
-        if (call.hasAcceptedEarly) outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
+        if (call.hasAcceptedEarly)
+            outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
         call.hasAcceptedEarly = false;
     }
 

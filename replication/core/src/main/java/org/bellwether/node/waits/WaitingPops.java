@@ -71,7 +71,8 @@ final class WaitingPops {
 
     private void accept(PendingPop pop, SessionToLeader in) {
         pop.acceptance = new RequestId.BlockedPop(parts.self(), in.id, pop.id, in.hasReceipts);
-        parts.sent().addAcceptance(pop.acceptance, in.leader, outcome -> acceptanceEnded(pop, outcome));
+        parts.sent().addAcceptance(pop.acceptance, in.leader,
+                outcome -> acceptanceEnded(pop, outcome));
     }
 
     void end(PendingPop pop) {

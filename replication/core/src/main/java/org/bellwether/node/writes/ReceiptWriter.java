@@ -70,7 +70,8 @@ final class ReceiptWriter {
         for (var receipt : receiptsOf(unchanged)) {
             var ofNode = kept.computeIfAbsent(receipt.node(), _ -> new KeptOutcomes());
             long bytes = bytesOf(receipt.outcome().valueBytes());
-            if (receipt.index() == Receipts.OF_ACCEPTANCE || ofNode.bytes + bytes > shareBytes) continue;
+            if (receipt.index() == Receipts.OF_ACCEPTANCE || ofNode.bytes + bytes > shareBytes)
+                continue;
             ofNode.receipts.addLast(receipt);
             ofNode.bytes += bytes;
         }

@@ -69,7 +69,8 @@ class TableDamageTest {
             });
             var path = folder.resolve("state-%020d".formatted(1));
             database = new Database(new Database.Place(1, path, false), KilledWriter.small(),
-                    tuning.options(), drain, new SlowDiskDetector(RocksConfig.DEFAULT.slowReadThreshold()),
+                    tuning.options(), drain,
+                    new SlowDiskDetector(RocksConfig.DEFAULT.slowReadThreshold()),
                     tuning::close);
         }
 
