@@ -210,7 +210,7 @@ final class EntryApplier {
                 int version = machine.version();
                 var outcomes = commitLayer(entry) ? List.<Outcome>of() : slicer.apply(entry);
                 if (outcomes == null) return false;
-                writes.applied(at, outcomes);
+                writes.answerWrites(at, outcomes);
                 if (machine.version() != version) {
                     events.add(Kind.STATE_MACHINE_RAISED, null, at, isNew(at),
                             "the state machine now uses version " + machine.version());
@@ -222,7 +222,7 @@ final class EntryApplier {
             case MEMBERSHIP -> {
                 machine.skip(entry.index());
                 cluster.applyMembership(entry, isNew(at));
-                writes.applied(at, this::membershipOutcome);
+                writes.answerMembership(at, this::membershipOutcome);
             }
         }
         writes.applied(entry);

@@ -22,7 +22,7 @@ public sealed interface Addressee {
         return new LeaderOfTerm((int) (term & LeaderOfTerm.TERM_MASK));
     }
 
-    /// Whether the node of the write's client has sent it to a leader.
+    /// Whether this is a copy that a leader was sent, and not the one that its client waits for.
     default boolean isSent() {
         return !(this instanceof AnyLeader(int hops)) || hops > 0;
     }

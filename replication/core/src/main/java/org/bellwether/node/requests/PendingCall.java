@@ -39,7 +39,7 @@ public class PendingCall {
         return waiting;
     }
 
-    /// Called once, after the caller has received the outcome.
+    /// Called once, when the caller has received the outcome, or moves to the next attempt.
     public void answered() {}
 
     public final boolean isAnswered() {

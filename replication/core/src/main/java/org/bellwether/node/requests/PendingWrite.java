@@ -15,6 +15,8 @@ public final class PendingWrite extends PendingCall {
     public final RequestId id;
     public final Write command;
     public final Ack ack;
+    /// The addressee with which the write arrived here. Forwarding binds only the leader's copy to
+    /// a term, so the client's node can still repeat its own.
     public final Addressee addressee;
     /// Rises in the order in which writes arrive at this node.
     public long arrival;
@@ -22,15 +24,15 @@ public final class PendingWrite extends PendingCall {
     public boolean isSlow;
     /// Whether the leader is reading its rows from a slow disk.
     public boolean isLoading;
-    /// The outcome from its receipt, if the leader's reply would say more; otherwise null.
+    /// Set if a receipt proves that the write ran, but the leader's reply would say more. The write
+    /// is then never repeated, and its caller gets this outcome if the reply is lost.
     @Nullable
     Outcome fallback;
     private final boolean isRepeat;
     private @Nullable Runnable onEnd;
 
     public PendingWrite(RequestId id, Write command, Ack ack, Addressee addressee,
-            long deadlineNanos,
-            Consumer<? super Outcome> reply) {
+            long deadlineNanos, Consumer<? super Outcome> reply) {
         super(deadlineNanos, reply);
         this.id = id;
         this.command = command;

@@ -183,7 +183,8 @@ public final class SentRequests {
                     if (!acceptance.hasRun()) acceptance.release();
                 }
             }
-            // The other callers need the reply, which a leader that has handed over still sends.
+            // Whoever still waits has a receipt without the whole outcome, and needs the reply. A
+            // leader that has handed over still sends it.
             relyOnReply(request, Cause.LARGE_REPLY);
         });
     }

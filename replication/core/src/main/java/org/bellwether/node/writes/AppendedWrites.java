@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The callers keep waiting when the node loses its leadership, and the *applied* entries decide: a
 /// truncated entry can still be committed from another node's copy. If an entry of a later term is
-/// applied first, their writes never happened, and run again (ADR 31).
+/// applied first, their writes never happened, and their clients' nodes repeat them (ADR 31).
 public final class AppendedWrites {
     private final Inbox inbox;
     private final UnknownOutcomes unknown;
@@ -142,7 +142,7 @@ public final class AppendedWrites {
     }
 
     /// @param ofCommands the outcomes from applying the entry; none if it has mutations
-    void applied(Position at, List<Outcome> ofCommands) {
+    void answerWrites(Position at, List<Outcome> ofCommands) {
         var entry = take(at);
         if (entry == null) return;
         var outcomes = ofCommands.isEmpty() ? entry.outcomes() : ofCommands;
@@ -175,7 +175,7 @@ public final class AppendedWrites {
     }
 
     /// A membership was applied. It has one caller at most.
-    void applied(Position at, Function<? super PendingWrite, Outcome> outcome) {
+    void answerMembership(Position at, Function<? super PendingWrite, Outcome> outcome) {
         var entry = take(at);
         if (entry == null) return;
         for (var write : entry.callers())

@@ -1,8 +1,6 @@
 package org.bellwether.node.writes;
 
-import java.util.List;
 import org.bellwether.api.NodeId;
-import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.transport.PeerMessage.Forward;
 
 /// The work that a leader has done ahead of its storage: the layers of its entries, and the slow or
@@ -21,12 +19,8 @@ interface Execution {
         return ExecutorState.Idle.IDLE;
     }
 
-    /// Returns the state to idle, and releases its memory.
-    ///
-    /// @return the writes that were under way, which have had no effect
-    default List<PendingWrite> cancel() {
-        return List.of();
-    }
+    /// Moves the writes under way back to the inbox, and releases their memory.
+    default void putBack() {}
 
     /// Applies a committed entry by its layer, and returns false if it has none.
     default boolean commitLayer(long index) {

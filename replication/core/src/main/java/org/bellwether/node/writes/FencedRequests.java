@@ -32,5 +32,4 @@ final class FencedRequests {
         var range = ranges == null ? null : ranges.floorEntry(id);
         return range != null && id <= range.getValue();
     }
-
 }

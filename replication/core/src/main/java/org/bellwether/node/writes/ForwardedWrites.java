@@ -114,13 +114,12 @@ final class ForwardedWrites {
         // Later writes must not wait for a transfer of leadership: its reply comes only after the
         // next leader has served them.
         var unanswered = new Unanswered(raft.term(), changesTables ? writes.size() : 0, bytes);
-        unanswered.onSent();
         sent.add(
                 new SentForward(message, new KnownLeader(leader, raft.term()), writes, unanswered));
         send.accept(leader, message);
     }
 
-    /// Counts the writes of one message while they hold back later ones.
+    /// Counts the writes of one message from now until they are settled. They hold back later ones.
     private final class Unanswered implements SentForward.Sender {
         private final long term;
         private final int writes;
@@ -130,9 +129,6 @@ final class ForwardedWrites {
             this.term = term;
             this.writes = writes;
             this.bytes = bytes;
-        }
-
-        void onSent() {
             if (writes == 0) return;
             unansweredWrites += writes;
             unansweredBytes += bytes;

@@ -12,8 +12,8 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 
-/// Writes that wait for the end of their loop turn, or for a leader. None of them is appended or forwarded yet, so
-/// a caller that gets an error knows that nothing happened.
+/// Writes that wait for the end of their loop turn, or for a leader. None of them has an attempt
+/// that can still be committed, so a caller that gets an error knows that nothing happened.
 public final class Inbox {
     static final Outcome LOST_WITH_LEADERSHIP = new Outcome.Overloaded(Busy.NO_LEADER,
             "no majority confirmed the leader; the write has changed nothing");
@@ -29,7 +29,8 @@ public final class Inbox {
     private long bytes;
     /// The part of `bytes` in writes that exceed an entry.
     private long largeBytes;
-    private int membershipChanges;
+    /// Counts each [Command.Change], such as a join, a transfer or the stop of a script.
+    private int changes;
 
     Inbox(Limits limits) {
         this.limits = limits;
@@ -81,7 +82,7 @@ public final class Inbox {
     }
 
     private void count(PendingWrite write) {
-        if (write.command.change != null) membershipChanges++;
+        if (write.command.change != null) changes++;
         largeBytes += largeBytesOf(write);
         bytes += write.command.bytes;
     }
@@ -121,18 +122,18 @@ public final class Inbox {
         writes = new ArrayList<>();
         bytes = 0;
         largeBytes = 0;
-        membershipChanges = 0;
+        changes = 0;
         return all;
     }
 
-    List<PendingWrite> takeMembershipChanges() {
-        return membershipChanges == 0 ? List.of() : take(write -> write.command.change != null);
+    List<PendingWrite> takeChanges() {
+        return changes == 0 ? List.of() : take(write -> write.command.change != null);
     }
 
     /// Takes each [Command.StopProgram], which must not wait behind the script.
     List<PendingWrite> takeStops() {
         Predicate<PendingWrite> stops = write -> write.command.change instanceof Command.StopProgram;
-        return membershipChanges > 0 && contains(stops) ? take(stops) : List.of();
+        return changes > 0 && contains(stops) ? take(stops) : List.of();
     }
 
     /// Takes the writes before the first one that does not fit.
@@ -144,7 +145,7 @@ public final class Inbox {
         var first = writes.subList(0, count);
         var taken = new ArrayList<>(first);
         for (var write : first) {
-            if (write.command.change != null) membershipChanges--;
+            if (write.command.change != null) changes--;
             bytes -= write.command.bytes;
             largeBytes -= largeBytesOf(write);
         }
@@ -175,11 +176,7 @@ public final class Inbox {
         first.forEach(this::count);
     }
 
-    void putUnansweredFirst(List<PendingWrite> first) {
-        putFirst(first.stream().filter(write -> !write.isAnswered()).toList());
-    }
-
-    /// Takes back a write of which the log has shown that it never ran.
+    /// Takes back a write that the log shows never ran, or refuses it if it is bound to a term.
     void repeat(PendingWrite write) {
         putBack(write, true);
     }
@@ -194,17 +191,17 @@ public final class Inbox {
             enqueue(write.nextAttempt(wasInDoubt));
             isSorted = false;
         } else {
-            // Only the node of its client may repeat it, and learns from the log that it must. After
-            // `NotLeader`, an earlier release would send it again, behind later writes.
+            // Only the node of its client may repeat it. If that node reads receipts, it learns from
+            // the log that it must, and `ForwardReplies` drops this answer. An earlier release gets
+            // the error, because after `NotLeader` it would repeat the write behind later ones.
             write.answer(LOST_WITH_LEADERSHIP);
         }
     }
 
-    /// Refuses the writes that were sent to the leader of an earlier term. The nodes that forwarded them know their
-    /// order and send them again.
-    void refuseForwarded() {
-        PendingCall.answerAll(take(PendingWrite::isBoundToTerm),
-                new Outcome.NotLeader(null));
+    /// Refuses the forwarded writes and the blocking pops, because their term has ended. The nodes
+    /// of their clients know their order, and send them again.
+    void refuseBoundToTerm() {
+        PendingCall.answerAll(take(PendingWrite::isBoundToTerm), new Outcome.NotLeader(null));
     }
 
     /// Answers the largest write, unless all are small.
@@ -232,5 +229,4 @@ public final class Inbox {
     void expire(long nowNanos, Outcome outcome) {
         PendingCall.answerAll(take(write -> write.isOverdue(nowNanos)), outcome);
     }
-
 }

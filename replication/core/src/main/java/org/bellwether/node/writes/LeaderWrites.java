@@ -109,7 +109,7 @@ final class LeaderWrites implements WriteRole {
     public void dispatch(Raft raft) {
         // A leader with suspect data is about to hand over to another node.
         if (!context.tablesAreTrusted()) return;
-        term.change(raft, stopScripts(inbox.takeMembershipChanges()));
+        term.change(raft, stopScripts(inbox.takeChanges()));
         if (maker instanceof WriteExecutor executor && executor.state().isBusy()) {
             executor.proceed();
         } else if (!inbox.isEmpty() && raft.acceptsProposals()) {
@@ -166,14 +166,14 @@ final class LeaderWrites implements WriteRole {
     void onTick() {
         if (context.tablesAreTrusted() && entryMaker() instanceof WriteExecutor executor) {
             leases.endOverdue();
-            executor.housekeeping().onTick();
+            executor.housekeeping.onTick();
         }
     }
 
-    /// Returns all writes that this leader has taken and not appended to the inbox.
+    /// Puts the writes that this leader has taken, but not appended, back into the inbox.
     void stepDown() {
         leases.steppedDown(raft);
-        inbox.putUnansweredFirst(execution().cancel());
+        execution().putBack();
         term.end().forEach(inbox::add);
     }
 }

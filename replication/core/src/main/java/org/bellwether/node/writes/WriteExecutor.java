@@ -54,6 +54,7 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     final LayeredLog log;
     final SpaceCheck space;
+    final Housekeeping housekeeping;
     private final WriteParts parts;
     private final WriteStages stages;
     private final LeaseTimers leases;
@@ -67,7 +68,6 @@ final class WriteExecutor implements EntryMaker, Execution {
     private final UploadTurn uploads;
     private final DelayedTurn nextTurn;
     private final BusyTime busyTime;
-    private final Housekeeping housekeeping;
     private ExecutorState state = Idle.IDLE;
     /// Slow scripts come in series, as in a batch job. A try on the loop would be wasted for each.
     private boolean expectsSlowScript;
@@ -101,10 +101,6 @@ final class WriteExecutor implements EntryMaker, Execution {
     @Override
     public ExecutorState state() {
         return state;
-    }
-
-    Housekeeping housekeeping() {
-        return housekeeping;
     }
 
     /// Whether a new entry can be opened.
@@ -453,16 +449,11 @@ final class WriteExecutor implements EntryMaker, Execution {
         yieldLoop();
     }
 
-    /// Returns the writes that are under way to the inbox. They have had no effect.
-    private void putBack() {
-        stages.inbox.putUnansweredFirst(cancel());
-    }
-
     @Override
-    public List<PendingWrite> cancel() {
+    public void putBack() {
         var writes = state.writes();
         becomeIdle();
-        return writes;
+        stages.inbox.putFirst(writes.stream().filter(write -> !write.isAnswered()).toList());
     }
 
     /// Every slow or large write ends here, which stops its thread and releases its reservation.
@@ -476,7 +467,8 @@ final class WriteExecutor implements EntryMaker, Execution {
         var writes = state.writes();
         if (writes.isEmpty() || !writes.stream().allMatch(write -> write.isOverdue(nowNanos)))
             return;
-        PendingCall.answerAll(cancel(), LATE);
+        becomeIdle();
+        PendingCall.answerAll(writes, LATE);
     }
 
     void countBusyTime() {

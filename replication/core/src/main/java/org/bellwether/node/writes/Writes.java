@@ -60,7 +60,7 @@ public final class Writes {
         this.role = new FollowerWrites(parts, stages);
     }
 
-    /// Whether writes wait for the end of a turn, or for a leader.
+    /// Whether writes wait in the inbox, or a slow or large one is under way.
     public boolean isWaiting() {
         return !stages.inbox.isEmpty() || role.execution().state().isBusy();
     }
@@ -91,7 +91,7 @@ public final class Writes {
         return stages.appended.entryCount();
     }
 
-    /// Returns the number of writes that the leader has received from this node and not answered.
+    /// Returns the number of writes that this node has forwarded, and that are not decided yet.
     public int forwardedWrites() {
         return stages.forwarded.unansweredWrites();
     }
@@ -124,7 +124,7 @@ public final class Writes {
         try {
             write = new Write(parts.legacy().inCurrentRules(command, machine), machine.calls());
         } catch (IllegalArgumentException malformed) {
-            reply.accept(notACommand(malformed));
+            reply.accept(new Outcome.Refused(Write.notACommand(malformed)));
             return;
         }
         add(new PendingWrite(id, write, ack, addressee, deadlineNanos, reply));
@@ -141,8 +141,8 @@ public final class Writes {
         long deadline = parts.loop().nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
         role.execution().onForward(from, forward);
-        // The sender enforces its callers' timeouts, so this deadline may move. With `Ack.ALL` it
-        // may not, because the caller needs the reply that is sent at the deadline.
+        // The sender enforces its callers' timeouts, so a busy leader may extend this deadline. A
+        // caller with `Ack.ALL`, however, needs the reply that is sent at the deadline.
         long graceNanos = forward.ack() == Ack.ALL
                 ? 0
                 : deadlines.graceNanos(Duration.ofMillis(millis));
@@ -186,16 +186,12 @@ public final class Writes {
                 reply.accept(new Outcome.Refused(refusal));
             }
         } catch (IllegalArgumentException malformed) {
-            reply.accept(notACommand(malformed));
+            reply.accept(new Outcome.Refused(Write.notACommand(malformed)));
         }
     }
 
     boolean allowsUploads() {
         return parts.legacy().allowsUploads(machine);
-    }
-
-    private static Outcome notACommand(IllegalArgumentException why) {
-        return new Outcome.Refused(Write.notACommand(why));
     }
 
     /// Returns null if the command is valid.
@@ -254,7 +250,8 @@ public final class Writes {
         return role.execution().takeBusyNanos();
     }
 
-    /// Applies a committed entry of this leader by its layer.
+    /// Applies a committed entry of this leader by its *layer*, which holds the changes that
+    /// its writes made when they were executed.
     ///
     /// @return false if the entry must be applied from its payload
     public boolean commitLayer(long index) {
@@ -293,15 +290,15 @@ public final class Writes {
     }
 
     /// Answers the callers of an applied entry with commands or mutations.
-    public void applied(Position at, List<Outcome> outcomes) {
+    public void answerWrites(Position at, List<Outcome> outcomes) {
         role.execution().applied(at.index());
         stages.unchanged.applying(at);
-        stages.appended.applied(at, outcomes);
+        stages.appended.answerWrites(at, outcomes);
     }
 
     /// Answers the caller of an applied membership.
-    public void applied(Position at, Function<? super PendingWrite, Outcome> outcome) {
-        stages.appended.applied(at, outcome);
+    public void answerMembership(Position at, Function<? super PendingWrite, Outcome> outcome) {
+        stages.appended.answerMembership(at, outcome);
     }
 
     /// Called when a snapshot has replaced the entries up to this position.
@@ -336,7 +333,7 @@ public final class Writes {
                 ? new FollowerWrites(parts, stages)
                 : new LeaderWrites(parts, stages, leases, raft, term);
         if (former instanceof LeaderWrites leader) leader.stepDown();
-        stages.inbox.refuseForwarded();
+        stages.inbox.refuseBoundToTerm();
         stages.appended.leaderChanged(raft);
         giveUpFormerLeaders(raft);
     }
@@ -405,7 +402,7 @@ public final class Writes {
     }
 
     public void close(String why) {
-        stages.inbox.putUnansweredFirst(role.execution().cancel());
+        role.execution().putBack();
         role = new FollowerWrites(parts, stages);
         stages.unchanged.abandon();
         stages.inbox.answerAll(new Outcome.Overloaded(Busy.NOT_READY, why));

@@ -13,7 +13,7 @@
 ///
 /// 1. **An attempt belongs to one term.** A forward is sent once, and its `Addressee` names the
 ///    leader's term. The receiver appends it in that term or never (`Writes.isOutdated`,
-///    [Inbox#refuseForwarded], [Inbox#putBack]).
+///    [Inbox#refuseBoundToTerm], [Inbox#putBack]).
 /// 2. **The log shows which attempts ran.** The entry with a forwarded write also has its *receipt*:
 ///    its ID and outcome ([ReceiptWriter]). If the leader's reply is lost, the origin answers from
 ///    the receipt. An origin that was the leader itself knows the position of its entry instead.
