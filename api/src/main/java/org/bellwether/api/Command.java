@@ -150,7 +150,8 @@ public sealed interface Command extends StoreRequest
 
         @Override
         public List<Bytes> keys() {
-            return LazyList.of(commands.size(), i -> commands.get(i).key());
+            var keys = LazyList.of(commands.size(), i -> commands.get(i).key());
+            return commands instanceof LazyList ? keys : new ArrayList<>(keys);
         }
 
         @Override
