@@ -5,9 +5,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.FaultyDisks;
+import org.bellwether.tests.harness.PeerRelays;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.manual.ManualPage;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -15,11 +18,17 @@ import redis.clients.jedis.Jedis;
 
 /// A secure cluster with default timing, redelivery, and the manual's configuration of HAProxy.
 final class BellwetherServers implements ReplicatedServers {
+    private final PeerRelays network = new PeerRelays();
+    private final FaultyDisks disks;
     private final TestCluster cluster;
     private final Path caFile;
 
-    BellwetherServers(Path dir) throws StartException {
-        cluster = TestCluster.secureForFaults(dir, "--drain", "2s");
+    BellwetherServers(Path dir) throws IOException, StartException {
+        disks = new FaultyDisks(dir);
+        // Only partitions need the relays, which cost CPU time and delay each new connection.
+        cluster = TestCluster.secureForFaults(
+                FailoverRun.hasPartitions() ? network::routeTo : UnaryOperator.identity(), disks,
+                dir, "--drain", "2s");
         caFile = dir.resolve("ca.pem");
     }
 
@@ -110,7 +119,32 @@ final class BellwetherServers implements ReplicatedServers {
     }
 
     @Override
-    public void close() {
+    public void stallDisk(int node, Runnable meanwhile) {
+        disks.stall(cluster.process(node), meanwhile);
+    }
+
+    void transferTo(int node) {
+        Await.until("n" + node + " to lead", () -> {
+            try {
+                cluster.call(awaitHealthy(), "POST", "/v1/cluster/transfer?to=n" + node,
+                        new byte[0]);
+                return awaitHealthy() == node;
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
+    }
+
+    /// Cuts a node off from its peers, but not from its clients, while `meanwhile` runs.
+    void isolate(int node, Runnable meanwhile) {
+        network.isolate(cluster.peer(node), cluster.process(node).pid());
+        meanwhile.run();
+        network.heal();
+    }
+
+    @Override
+    public void close() throws IOException {
         cluster.close();
+        network.close();
     }
 }

@@ -31,6 +31,9 @@ final class FailoverRun implements AutoCloseable {
     static final String RESTARTS = "restarts";
     private static final String PAUSES = "pauses";
     private static final String KILLS = "kills";
+    private static final String STALLS = "stalls";
+    private static final String PARTITIONS = "partitions";
+    private static final int USUAL_PARTITIONS = 4;
     private static final List<QueueLibrary> LIBRARIES = Stream
             .of(System.getProperty("bellwether.failover.libraries",
                     "sidekiq,celery,rq,bullmq,huey,huey_priority")
@@ -38,6 +41,8 @@ final class FailoverRun implements AutoCloseable {
             .map(QueueLibrary::valueOf).toList();
     /// HAProxy needs two seconds to use a server again.
     private static final int TICKS_BETWEEN_EVENTS = 2 * TICKS_PER_SECOND;
+    /// Longer than a request may wait, and shorter than a node tolerates a stalled disk.
+    private static final int OUTAGE_TICKS = 8 * TICKS_PER_SECOND;
     /// Celery looks for dropped jobs every 100 s.
     private static final Duration LAST_JOBS_TIMEOUT = Duration.ofSeconds(130);
 
@@ -111,6 +116,11 @@ final class FailoverRun implements AutoCloseable {
     }
 
     void runFailures() {
+        var stalls = new AtomicInteger();
+        repeat(STALLS, 4, leader -> {
+            int node = stalls.getAndIncrement() % 2 == 0 ? leader : replicaOf(leader);
+            servers.stallDisk(node, () -> awaitTicks(OUTAGE_TICKS));
+        });
         repeat(PAUSES, 10, leader -> {
             servers.signal(leader, "STOP");
             servers.awaitLeader(ReplicatedServers.others(leader));
@@ -124,9 +134,47 @@ final class FailoverRun implements AutoCloseable {
         });
     }
 
+    static boolean hasPartitions() {
+        return count(PARTITIONS, USUAL_PARTITIONS) > 0;
+    }
+
+    /// Cuts off each node while it leads, and then a replica. The hardest case is a leader that
+    /// clients also ask first as a Sentinel, and each library has its own order of Sentinels.
+    void runPartitions(BellwetherServers cluster) {
+        var partitions = new AtomicInteger();
+        repeat(PARTITIONS, USUAL_PARTITIONS, leader -> {
+            int turn = partitions.incrementAndGet() % (ReplicatedServers.NODES.size() + 1);
+            boolean cutsLeader = turn > 0;
+            int node = cutsLeader ? turn : replicaOf(leader);
+            if (cutsLeader && node != leader) {
+                cluster.transferTo(node);
+                // Sentinel clients follow a transfer only when their connections close.
+                restart(leader);
+                awaitWork(PARTITIONS);
+            }
+            cluster.isolate(node, () -> awaitWorkWithout(node));
+        });
+    }
+
+    /// Waits until every application has added and run a new job in spite of a partition.
+    private void awaitWorkWithout(int node) {
+        servers.awaitLeader(ReplicatedServers.others(node));
+        awaitTicks(OUTAGE_TICKS);
+        loads.forEach(load -> load.scheduleOne(PARTITIONS));
+        loads.forEach(JobLoad::awaitScheduler);
+    }
+
+    private static int replicaOf(int leader) {
+        return ReplicatedServers.others(leader).getFirst();
+    }
+
+    private static int count(String name, int usualCount) {
+        return Integer.getInteger("bellwether.failover." + name, usualCount);
+    }
+
     /// @param event gets the leader
     private void repeat(String name, int usualCount, IntConsumer event) {
-        int count = Integer.getInteger("bellwether.failover." + name, usualCount);
+        int count = count(name, usualCount);
         if (count == 0) return;
         phase = name;
         for (int i = 0; i < count; i++) {
@@ -179,7 +227,8 @@ final class FailoverRun implements AutoCloseable {
         applications.forEach(QueueApplication::close);
         if (haProxy != null) haProxy.close();
         System.out.println(
-                FailoverReport.byPhase(applications, List.of(HANDOVERS, RESTARTS, PAUSES, KILLS)));
+                FailoverReport.byPhase(applications,
+                        List.of(HANDOVERS, RESTARTS, STALLS, PAUSES, KILLS, PARTITIONS)));
         System.out.print(FailoverReport.totals(applications));
         var logs = Files.createDirectories(
                 Path.of("target/failover", servers.getClass().getSimpleName()));

@@ -42,6 +42,10 @@ class QueueFailoverTest {
             run.awaitLastJobs();
             assertAll(run.applications().stream()
                     .map(each -> () -> check(each, restored.getOrDefault(each, 0))));
+            // Partitions come last, because a node without a quorum is right to answer with errors.
+            run.runPartitions(servers);
+            run.awaitLastJobs();
+            assertAll(run.applications().stream().map(each -> () -> checkNoneLost(each)));
         }
     }
 
@@ -53,7 +57,7 @@ class QueueFailoverTest {
 
     private static void check(QueueApplication application, int restoredInRestarts) {
         var name = application.name();
-        assertEquals(List.of(), application.missing(""), "lost by " + name);
+        checkNoneLost(application);
         assertEquals(List.of(), application.repeated(FailoverRun.HANDOVERS), "repeated by " + name);
         var repeated = application.repeated(FailoverRun.RESTARTS);
         assertTrue(repeated.size() <= restoredInRestarts, name + " has repeated " + repeated);
@@ -62,6 +66,10 @@ class QueueFailoverTest {
                 "error replies to " + name);
         assertEquals(List.of(), application.exits().stream()
                 .filter(error -> !error.contains("ConnectionError")).toList(), "exits of " + name);
+    }
+
+    private static void checkNoneLost(QueueApplication application) {
+        assertEquals(List.of(), application.missing(""), "lost by " + application.name());
     }
 
     private static void measureRedis(Path dir) throws Exception {

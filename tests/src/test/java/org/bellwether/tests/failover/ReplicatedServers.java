@@ -35,8 +35,11 @@ interface ReplicatedServers extends AutoCloseable {
     /// Lets a suspended server continue.
     void resume(int node);
 
+    /// Blocks the fsyncs of a server while `meanwhile` runs.
+    void stallDisk(int node, Runnable meanwhile);
+
     @Override
-    void close();
+    void close() throws IOException;
 
     static List<Integer> others(int node) {
         return NODES.stream().filter(other -> other != node).toList();

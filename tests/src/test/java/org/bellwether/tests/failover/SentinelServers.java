@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.FaultyDisks;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientType;
@@ -28,11 +29,13 @@ final class SentinelServers implements ReplicatedServers {
     private static final String NAME = "mymaster";
 
     private final Path dir;
+    private final FaultyDisks disks;
     private final int firstPort = Ports.row(4 * NODES.size());
     private final Map<Integer, BellProcess> byPort = new HashMap<>();
 
-    SentinelServers(Path dir) {
+    SentinelServers(Path dir) throws IOException {
         this.dir = dir;
+        this.disks = new FaultyDisks(dir);
         createCertificate();
         NODES.forEach(node -> startServer(node, 1));
         // The time after which a server counts as down is Bellwether's election timeout.
@@ -94,8 +97,8 @@ final class SentinelServers implements ReplicatedServers {
                             """.formatted(checkPort(port), port, caFile(), keyFile(), caFile(),
                             USER, PASSWORD, folder,
                             settings));
-            byPort.put(port, BellProcess.startAs(List.of("redis-server"), Stream
-                    .concat(Stream.of(file.toString()), Stream.of(options))
+            byPort.put(port, BellProcess.startAs(disks.wrapper(), Stream
+                    .concat(Stream.of("redis-server", file.toString()), Stream.of(options))
                     .toArray(String[]::new)));
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
@@ -210,6 +213,16 @@ final class SentinelServers implements ReplicatedServers {
     public void resume(int node) {
         signal(node, "CONT");
         demote(node);
+    }
+
+    @Override
+    public void stallDisk(int node, Runnable meanwhile) {
+        boolean wasPrimary = leads(node);
+        disks.stall(process(node), () -> {
+            meanwhile.run();
+            awaitLeader(ReplicatedServers.others(node));
+        });
+        if (wasPrimary) demote(node);
     }
 
     /// The Sentinels would leave a former primary to its clients for another ten seconds.

@@ -31,7 +31,7 @@ public final class BellProcess implements AutoCloseable {
 
     /// @param jvm additional JVM options
     public static BellProcess startWith(List<String> jvm, String... args) {
-        return start(java(List.of(), jvm), BellProgram.flagsOfNodes(), args);
+        return startIn(List.of(), jvm, args);
     }
 
     /// @param command a `bell` that is installed somewhere, or `java` and its options
@@ -41,7 +41,11 @@ public final class BellProcess implements AutoCloseable {
 
     /// @param before a program with its arguments that then executes `bell` in its place, such as `env`
     public static BellProcess startIn(List<String> before, String... args) {
-        return start(java(before, List.of()), BellProgram.flagsOfNodes(), args);
+        return startIn(before, List.of(), args);
+    }
+
+    static BellProcess startIn(List<String> before, List<String> jvm, String... args) {
+        return start(java(before, jvm), BellProgram.flagsOfNodes(), args);
     }
 
     /// Like [#startIn], with exactly these arguments, for a machine whose default ports are free.

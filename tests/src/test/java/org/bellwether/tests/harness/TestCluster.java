@@ -67,6 +67,8 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Integer, BellProcess> running = new ConcurrentSkipListMap<>();
     /// Maps the peer address of a node to the one that the others dial.
     private final UnaryOperator<Address> peerRoutes;
+    /// The words before the command of each node.
+    private final List<String> wrapper;
     /// Whether the cluster requires TLS and a login.
     private final boolean secure;
     private final HttpClient http;
@@ -144,11 +146,15 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Like [#secureWithRedis], with the timing of production.
-    public static TestCluster secureForFaults(Path dir, String... options) throws StartException {
-        return new TestCluster(dir, 3, 3, Mode.USUAL, Service.SECURE_REDIS, List.of(options));
+    ///
+    /// @param peerRoutes maps the peer address of a node to the one that the others dial
+    public static TestCluster secureForFaults(UnaryOperator<Address> peerRoutes, FaultyDisks disks,
+            Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.USUAL, Service.SECURE_REDIS, List.of(options),
+                peerRoutes, disks.wrapper());
     }
 
-    /// Like [#secureForFaults], with the settings of `--drop-in`.
+    /// Like [#secureWithRedis], with the timing of production and the settings of `--drop-in`.
     public static TestCluster dropIn(Path dir, String... options) throws StartException {
         return new TestCluster(dir, 3, 3, Mode.USUAL, Service.DROP_IN, List.of(options));
     }
@@ -187,16 +193,18 @@ public final class TestCluster implements AutoCloseable {
             String... options) throws StartException {
         return new TestCluster(dir, 3, 3, Mode.ONE_GIGABYTE, Service.SECURE_ETCD,
                 Stream.concat(Stream.of("--memory-limit", "1g"), Stream.of(options)).toList(),
-                peerRoutes);
+                peerRoutes, List.of());
     }
 
     private TestCluster(Path dir, int founding, int room, Mode mode, Service service,
             List<String> options) throws StartException {
-        this(dir, founding, room, mode, service, options, UnaryOperator.identity());
+        this(dir, founding, room, mode, service, options, UnaryOperator.identity(), List.of());
     }
 
     private TestCluster(Path dir, int founding, int room, Mode mode, Service service,
-            List<String> options, UnaryOperator<Address> peerRoutes) throws StartException {
+            List<String> options, UnaryOperator<Address> peerRoutes, List<String> wrapper)
+            throws StartException {
+        this.wrapper = wrapper;
         this.peerRoutes = peerRoutes;
         this.dir = dir;
         this.mode = mode;
@@ -320,7 +328,7 @@ public final class TestCluster implements AutoCloseable {
             args.addAll(List.of("--advertise-peer", dialed.toString()));
             if (!more.contains("--peer")) args.addAll(List.of("--peer", peer(node).toString()));
         }
-        var process = BellProcess.startWith(jvm, args.toArray(String[]::new));
+        var process = BellProcess.startIn(wrapper, jvm, args.toArray(String[]::new));
         running.put(node, process);
         return process;
     }
@@ -401,7 +409,7 @@ public final class TestCluster implements AutoCloseable {
         running.clear();
     }
 
-    private BellProcess process(int node) {
+    public BellProcess process(int node) {
         return Objects.requireNonNull(running.get(node), "n" + node + " does not run");
     }
 

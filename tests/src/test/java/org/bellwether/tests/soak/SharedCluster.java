@@ -10,6 +10,7 @@ import java.util.Random;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.PeerRelays;
 import org.bellwether.tests.harness.TestCluster;
 
 /// The secure cluster that all applications use, with its network and its credentials.

@@ -1,4 +1,4 @@
-package org.bellwether.tests.soak;
+package org.bellwether.tests.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The network between the nodes: a relay before each peer port. In a partition, it holds the bytes
 /// back and leaves the connections open, as lost packets do. Clients still reach every node.
-final class PeerRelays implements AutoCloseable {
+public final class PeerRelays implements AutoCloseable {
     private static final Pattern PROCESS = Pattern.compile("pid=(\\d+)");
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -28,16 +28,16 @@ final class PeerRelays implements AutoCloseable {
     private record IsolatedNode(Address peer, long pid) {}
 
     /// Returns the address of the relay for a peer port.
-    Address routeTo(Address peer) {
+    public Address routeTo(Address peer) {
         return new Address(peer.host(),
                 listeners.computeIfAbsent(peer, this::listen).getLocalPort());
     }
 
-    void isolate(Address peer, long pid) {
+    public void isolate(Address peer, long pid) {
         isolated = new IsolatedNode(peer, pid);
     }
 
-    void heal() {
+    public void heal() {
         isolated = null;
     }
 
