@@ -49,6 +49,7 @@ public final class BenchRun {
                     case IMPORT -> ImportBench.measure(options, launcher, page);
                     case DISTANCE -> DistanceBench.measure(options, launcher, page);
                     case FAILOVER -> FailoverBench.measure(options, launcher, page);
+                    case SLOWDISK -> new SlowDiskBench(launcher).measure(options, page);
                     case START -> measureStart(options, launcher, page);
                 }
             }

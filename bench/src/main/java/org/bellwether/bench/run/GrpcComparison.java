@@ -12,7 +12,7 @@ import org.bellwether.etcd.proto.TxnRequest;
 
 /// Measures the clients of etcd by gRPC, on Bellwether and on etcd.
 final class GrpcComparison {
-    private static final String SERVICE = "/etcdserverpb.KV/";
+    static final String SERVICE = "/etcdserverpb.KV/";
     private static final int KEYS = 1_000;
     private static final int STORED_KEYS = 1_000_000;
     private static final int LISTED_KEYS = 10_000;

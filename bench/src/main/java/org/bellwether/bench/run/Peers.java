@@ -1,5 +1,7 @@
 package org.bellwether.bench.run;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +36,23 @@ final class Peers {
     ServerGroup redis(String name, String program, String sync) {
         return primaryWithReplicas(name, List.of(program, "--save", "", "--appendonly", "yes",
                 "--appendfsync", sync, "--repl-diskless-sync-delay", "0"));
+    }
+
+    /// Redis with `appendfsync always`, and three Sentinels with Bellwether's election timeout.
+    ServerGroup redisWithSentinels(String name) throws IOException {
+        var servers = redis(name, "redis-server", "always");
+        int port = launcher.newPorts();
+        for (int i = 0; i < 3; i++) {
+            var config = Files.writeString(launcher.newFolder().resolve("sentinel.conf"), """
+                    sentinel monitor mymaster %s %d 2
+                    sentinel down-after-milliseconds mymaster 1000
+                    """.formatted(HOST, servers.port()));
+            launcher.start("redis-server", config, "--sentinel", "--port", port + i, "--bind",
+                    HOST);
+        }
+        BenchCluster.await("the Sentinels", START_MAX,
+                () -> RedisLine.answers(port, "INFO").contains("slaves=2,sentinels=3"));
+        return servers;
     }
 
     /// One Redis that keeps its data only in memory.

@@ -25,13 +25,13 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
         List<String> setting, String memoryLimit, int rounds, Duration turn,
         int keys, Path dir, Path out) {
     static final String USAGE = """
-            bench/run [--against VERSION] [--only redis,postgres,warmup,http,grpc,watch,size,import,distance,failover,start]
+            bench/run [--against VERSION] [--only redis,postgres,warmup,http,grpc,watch,size,import,distance,failover,slowdisk,start]
                       [--rounds 3] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
 
             Builds this checkout and measures it beside the peers on the PATH, in about 40 minutes. A whole
             run writes bench/RESULTS.md and its charts; a run with --only writes to bench/target.
             It needs Linux, redis-server and redis-benchmark. Optional: valkey-server, kvrocks, etcd,
-            wrk, PostgreSQL's server programs, and node with npm for BullMQ.
+            wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ.
 
             bench/run --compare VERSION [--loads LOAD,...] [--rounds 6] [--seconds 1] [--keys 100000]
                       [--memory-limit 4g] [--setting NAME=VALUE] [--dir DIR]
@@ -44,7 +44,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             + CommitComparison.USUAL_LOADS;
 
     enum Part {
-        START, DISTANCE, FAILOVER, HTTP, GRPC, WATCH, REDIS, POSTGRES, WARMUP, SIZE, IMPORT
+        START, DISTANCE, FAILOVER, SLOWDISK, HTTP, GRPC, WATCH, REDIS, POSTGRES, WARMUP, SIZE, IMPORT
     }
 
     /// @throws IllegalArgumentException with a message for the user
