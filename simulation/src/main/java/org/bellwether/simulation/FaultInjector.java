@@ -17,6 +17,7 @@ final class FaultInjector {
     private static final long DOWN_BEFORE_WIPE_MIN = 600 * World.MILLI;
 
     private static final int RESTORE_TRIES = 8;
+    private static final int BLACKOUT_PERCENT = 20;
     private static final List<Fault> DURING_WRITE = List.of(Fault.KILL, Fault.POWER_LOSS,
             Fault.CLOSE_LINK, Fault.FULL_DISK, Fault.FAIL_SYNC);
 
@@ -46,7 +47,8 @@ final class FaultInjector {
         JUMP_CLOCK(2), TRANSFER(5), CRASH_AFTER_VOTE(5), ATTACK_NEW_LEADER(5), JOIN(8), LEASE_READS(
                 4), //
         REMOVE(3), VOTERS(4), CORRUPT_TABLES(3), SET_WALL_CLOCK(3), WIPE(4), RESTORE_DISKS(4), //
-        CONGEST_TABLES(4), SLOW_COMMITS(4), SLOW_PROCESSOR(3), REPORT_LATE(3);
+        CONGEST_TABLES(4), SLOW_COMMITS(4), SLOW_PROCESSOR(3), REPORT_LATE(3), //
+        SLOW_LINKS(4), BREAK_LINK(3);
 
         private final int weight;
 
@@ -160,7 +162,9 @@ final class FaultInjector {
             }
             case PAUSE -> {
                 world.counts().count(FaultCounts.Kind.PAUSES);
-                victim.stopFor(chance.between(20 * World.MILLI, 1_500 * World.MILLI));
+                long nanos = chance.between(20 * World.MILLI, 1_500 * World.MILLI);
+                victim.stopFor(nanos);
+                sometimesBlackOut(nanos, FaultCounts.Kind.BLACKOUTS_IN_PAUSE);
             }
             case STALL -> stall(victim);
             case ISOLATE, SPLIT, ONE_WAY -> partition(fault, victim.index());
@@ -177,13 +181,10 @@ final class FaultInjector {
                 logOrTables(victim).failWrite(chance.below(10));
                 victim.allowDiskTimeout();
             }
-            case HANG_DISK -> {
-                world.counts().count(FaultCounts.Kind.HANGING_DISKS);
-                victim.allowDiskTimeout();
-                logOrTables(victim).hangUntil(
-                        world.now() + chance.between(100 * World.MILLI, 4 * World.SECOND));
-            }
-            case SLOW_DISK -> slow(victim);
+            case HANG_DISK -> hangDisks(victim);
+            case SLOW_DISK -> slowDisks(victim);
+            case SLOW_LINKS -> slowLinks(victim.index());
+            case BREAK_LINK -> breakLink(victim.index());
             case FULL_DISK -> fill(victim);
             case JUMP_CLOCK -> {
                 world.counts().count(FaultCounts.Kind.CLOCK_JUMPS);
@@ -332,12 +333,75 @@ final class FaultInjector {
         return wiped.isEmpty() && joining.stream().noneMatch(SimulatedNode::isOutsider);
     }
 
-    private void slow(SimulatedNode victim) {
+    /// In half of the cases only the log is affected, so that the tables could get ahead of it.
+    private List<SimulatedDisk> someDisks(SimulatedNode victim) {
+        if (chance.percent(50)) return List.of(victim.disks().log());
+        return chance.percent(50) ? List.of(victim.disks().tables()) : victim.disks().both();
+    }
+
+    private void hangDisks(SimulatedNode victim) {
+        world.counts().count(FaultCounts.Kind.HANGING_DISKS);
+        victim.allowDiskTimeout();
+        long nanos = chance.between(100 * World.MILLI, 4 * World.SECOND);
+        someDisks(victim).forEach(disk -> disk.hangUntil(world.now() + nanos));
+        sometimesBlackOut(nanos, FaultCounts.Kind.BLACKOUTS_IN_DISK_FAULT);
+    }
+
+    private void slowDisks(SimulatedNode victim) {
         world.counts().count(FaultCounts.Kind.SLOW_DISKS);
         victim.allowDiskTimeout();
-        victim.disks().log().slowDown(chance.between(5, 60));
-        world.after(chance.between(100 * World.MILLI, 2 * World.SECOND),
-                () -> victim.disks().log().slowDown(1));
+        long nanos = chance.between(100 * World.MILLI, 4 * World.SECOND);
+        for (var disk : someDisks(victim)) {
+            disk.delay(someDelay());
+            world.after(nanos, () -> disk.delay(0));
+        }
+        sometimesBlackOut(nanos, FaultCounts.Kind.BLACKOUTS_IN_DISK_FAULT);
+    }
+
+    /// Delays what a node sends, what it receives, or both.
+    private void slowLinks(int victim) {
+        if (nodes.size() == 1) return;
+        world.counts().count(FaultCounts.Kind.SLOW_LINKS);
+        long nanos = chance.between(100 * World.MILLI, 4 * World.SECOND);
+        long outgoing = chance.percent(70) ? someDelay() : 0;
+        long incoming = outgoing == 0 || chance.percent(50) ? someDelay() : 0;
+        for (var peer : nodes) {
+            network.slowDown(victim, peer.index(), outgoing);
+            network.slowDown(peer.index(), victim, incoming);
+            world.after(nanos, () -> {
+                network.slowDown(victim, peer.index(), 0);
+                network.slowDown(peer.index(), victim, 0);
+            });
+        }
+        sometimesBlackOut(nanos, FaultCounts.Kind.BLACKOUTS_IN_LINK_FAULT);
+    }
+
+    private long someDelay() {
+        return chance.between(2 * World.MILLI, (chance.percent(50) ? 40 : 200) * World.MILLI);
+    }
+
+    /// Blocks one or both directions between two nodes, which still reach all others.
+    private void breakLink(int victim) {
+        if (nodes.size() == 1) return;
+        world.counts().count(FaultCounts.Kind.BROKEN_LINKS);
+        int peer = (victim + chance.between(1, nodes.size() - 1)) % nodes.size();
+        boolean outgoing = chance.percent(70);
+        if (outgoing) network.block(victim, peer);
+        if (!outgoing || chance.percent(50)) network.block(peer, victim);
+        if (chance.percent(40)) network.closeBlocked();
+        long nanos = chance.between(100 * World.MILLI, 4 * World.SECOND);
+        world.after(nanos, network::unblockAll);
+        sometimesBlackOut(nanos, FaultCounts.Kind.BLACKOUTS_IN_LINK_FAULT);
+    }
+
+    /// Cuts the power of all nodes during a fault, while their disks differ most.
+    private void sometimesBlackOut(long faultNanos, FaultCounts.Kind counted) {
+        if (!chance.percent(BLACKOUT_PERCENT)) return;
+        world.after(chance.between(0, faultNanos), () -> {
+            if (over) return;
+            world.counts().count(counted);
+            nodes.forEach(node -> node.crash(true));
+        });
     }
 
     /// Sometimes the old leader is isolated while the other nodes elect the next one.

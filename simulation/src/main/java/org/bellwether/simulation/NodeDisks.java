@@ -1,7 +1,13 @@
 package org.bellwether.simulation;
 
+import java.util.List;
+
 /// The two folders of one machine: the log and the tables.
 record NodeDisks(SimulatedDisk log, SimulatedDisk tables) {
+    List<SimulatedDisk> both() {
+        return List.of(log, tables);
+    }
+
     boolean haveFailed() {
         return log.hasFailed() || tables.hasFailed();
     }

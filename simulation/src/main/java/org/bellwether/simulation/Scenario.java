@@ -16,6 +16,8 @@ record Scenario(String name, int nodes, Set<ClientKind> clients, Set<Option> opt
     enum Option {
         /// The seed chooses the network, the limits and the clients, as for random faults.
         RANDOM_CONDITIONS,
+        /// The timeouts and limits are the product's defaults, on a local network.
+        DEFAULT_SETTINGS,
         /// A message takes several heartbeat intervals.
         SLOW_NETWORK,
         /// Logs are compacted as soon as the tables are durable.

@@ -26,6 +26,7 @@ final class SimulatedDisk implements Disk {
     private Map<String, Inode> durableNames = new LinkedHashMap<>();
 
     private int slowBy = 1;
+    private long delayNanos;
     private long hangsUntil;
     private long reportsNotBefore;
     private int failSyncIn = -1;
@@ -75,11 +76,16 @@ final class SimulatedDisk implements Disk {
 
     long latency() {
         long micros = chance.between(latencyMicros / 4 + 1, latencyMicros * 2);
-        return micros * World.MICRO * slowBy;
+        return micros * World.MICRO * slowBy + delayNanos;
     }
 
     void slowDown(int factor) {
         slowBy = factor;
+    }
+
+    /// Adds this time to each operation.
+    void delay(long nanos) {
+        delayNanos = nanos;
     }
 
     void hangUntil(long time) {
@@ -135,6 +141,7 @@ final class SimulatedDisk implements Disk {
 
     void heal() {
         slowBy = 1;
+        delayNanos = 0;
         hangsUntil = 0;
         reportsNotBefore = 0;
         failSyncIn = -1;

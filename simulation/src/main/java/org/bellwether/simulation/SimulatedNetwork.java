@@ -2,6 +2,7 @@ package org.bellwether.simulation;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
@@ -28,6 +29,7 @@ final class SimulatedNetwork {
     private final @Nullable SimulatedTransport[] endpoints;
     private final @Nullable Link[][] links;
     private final boolean[][] blocked;
+    private final long[][] addedNanos;
     private final SnapshotProgress snapshots = new SnapshotProgress();
     private Interception interception = Interception.NONE;
     private boolean faultless;
@@ -76,6 +78,7 @@ final class SimulatedNetwork {
         this.endpoints = new SimulatedTransport[ids.length];
         this.links = new Link[ids.length][ids.length];
         this.blocked = new boolean[ids.length][ids.length];
+        this.addedNanos = new long[ids.length][ids.length];
     }
 
     int indexOf(NodeId id) {
@@ -229,6 +232,11 @@ final class SimulatedNetwork {
         }
     }
 
+    /// Adds this time to each message in one direction.
+    void slowDown(int from, int to, long nanos) {
+        addedNanos[from][to] = nanos;
+    }
+
     // Partitions.
 
     void block(int from, int to) {
@@ -296,8 +304,10 @@ final class SimulatedNetwork {
         });
     }
 
-    /// From now on, no message is lost, duplicated or reordered.
+    /// From now on, no message is lost, duplicated or reordered. Slow links recover.
     void stopFaults() {
+        for (long[] ofSender : addedNanos)
+            Arrays.fill(ofSender, 0);
         faultless = true;
         interception = Interception.NONE;
     }
@@ -327,7 +337,7 @@ final class SimulatedNetwork {
         schedule(link, parcel);
         if (mayBeLost && !faultless && chance.perMillion(weather.duplicatePerMillion())) {
             world.counts().count(FaultCounts.Kind.DUPLICATED_MESSAGES);
-            world.after(delay(), () -> arrive(link, parcel));
+            world.after(delay(link), () -> arrive(link, parcel));
         }
     }
 
@@ -345,7 +355,7 @@ final class SimulatedNetwork {
     }
 
     private void schedule(Link link, Parcel parcel) {
-        long arrival = world.now() + delay();
+        long arrival = world.now() + delay(link);
         boolean overtakes = parcel.mayBeLost() && !faultless
                 && chance.perMillion(weather.overtakePerMillion());
         if (overtakes) {
@@ -358,9 +368,10 @@ final class SimulatedNetwork {
         world.at(arrival, () -> arrive(link, parcel));
     }
 
-    private long delay() {
+    private long delay(Link link) {
         long micros = chance.between(weather.delayMicrosMax() / 8 + 1, weather.delayMicrosMax());
-        return micros * World.MICRO * (!faultless && chance.percent(1) ? 10 : 1);
+        return micros * World.MICRO * (!faultless && chance.percent(1) ? 10 : 1)
+                + addedNanos[link.from.node()][link.to.node()];
     }
 
     private void arrive(Link link, Parcel parcel) {

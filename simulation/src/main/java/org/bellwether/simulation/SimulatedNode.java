@@ -266,6 +266,11 @@ final class SimulatedNode {
         if (running != null) running.storage.congestUntil(environment.world().now() + nanos, from);
     }
 
+    /// The tables answer from memory, until the process ends.
+    void cacheAllKeys() {
+        if (running != null) running.storage.cacheAllKeys();
+    }
+
     /// Each commit to the tables takes milliseconds for a while.
     void slowCommits(long nanos) {
         if (running != null) running.storage.slowDownUntil(environment.world().now() + nanos);

@@ -38,6 +38,8 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
 
     /// @param wanted the scenario; with null, one in twenty runs plays a random one
     static SimulationPlan of(Chance chance, @Nullable Scenario wanted) {
+        if (wanted != null && wanted.has(Option.DEFAULT_SETTINGS))
+            return withDefaults(chance, wanted);
         if (wanted != null && !wanted.has(Option.RANDOM_CONDITIONS))
             return controlled(chance, wanted);
         var scenario = wanted == null && chance.percent(5)
@@ -75,6 +77,16 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
                 maintenanceOf(scenario), limits(chance, true),
                 new LogConfig(2 * Disk.BLOCK_BYTES, 4 * KIB, 4 * KIB), weather, mix,
                 chance.between(300, 1_000), 0, true, versions, scenario);
+    }
+
+    private static SimulationPlan withDefaults(Chance chance, Scenario scenario) {
+        var small = controlled(chance, scenario);
+        var maintenance = small.maintenance
+                .withMarkerEvery(MaintenanceConfig.DEFAULT.markerEvery());
+        return new SimulationPlan(scenario.nodes(), 0, 0, 0, ClusterConfig.DEFAULT, maintenance,
+                Limits.DEFAULT, new LogConfig(256 * KIB, 4 * KIB, 256 * KIB),
+                new SimulatedNetwork.Weather(0, 0, 0, 500), small.mix, small.diskMicros, 0,
+                false, small.versions, scenario);
     }
 
     /// Whether the scenario chooses the network, the limits and the clients.

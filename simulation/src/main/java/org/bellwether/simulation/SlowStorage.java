@@ -27,6 +27,7 @@ final class SlowStorage extends ForwardingStorage {
     /// Congestion shows only after a refused commit.
     private boolean hasRefused;
     private boolean restoring;
+    private boolean isCached;
     private Runnable onInstall = () -> {
     };
 
@@ -47,6 +48,10 @@ final class SlowStorage extends ForwardingStorage {
     /// Makes each commit take milliseconds of the loop's time.
     void slowDownUntil(long time) {
         slowUntil = time;
+    }
+
+    void cacheAllKeys() {
+        isCached = true;
     }
 
     private void compute() {
@@ -107,12 +112,12 @@ final class SlowStorage extends ForwardingStorage {
 
     @Override
     public boolean isSlow() {
-        return chance.percent(SLOW_PERCENT);
+        return !isCached && chance.percent(SLOW_PERCENT);
     }
 
     @Override
     public boolean isInMemory(Bytes key) {
-        return chance.percent(AT_HAND_PERCENT);
+        return isCached || chance.percent(AT_HAND_PERCENT);
     }
 
     @Override
