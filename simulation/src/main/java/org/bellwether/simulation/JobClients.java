@@ -1,6 +1,7 @@
 package org.bellwether.simulation;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -56,8 +57,11 @@ final class JobClients {
     private final List<SimulatedNode> nodes;
     private final boolean isHealthy;
     private final SortedSet<String> unstarted = new TreeSet<>();
-    private final Set<String> started = new HashSet<>();
+    /// For each started job, the reply that delivered it first.
+    private final Map<String, String> started = new HashMap<>();
+    private final Set<String> repeatedReplies = new HashSet<>();
     private @Nullable SimulatedNode stopping;
+    private @Nullable SimulatedNode preferred;
     private @Nullable Predicate<SimulatedNode> scriptedFault;
     private String scriptedRequest = "";
     private int appliedSettings;
@@ -98,6 +102,11 @@ final class JobClients {
         scriptedRequest = command;
     }
 
+    /// Workers move to this node, and keep their connections to it.
+    void prefer(SimulatedNode node) {
+        preferred = node;
+    }
+
     /// The workers continue.
     void stop() {
         isStopped = true;
@@ -112,6 +121,11 @@ final class JobClients {
                         .noneMatch(rows::containsKey)
                 && Catalog.read(RulesVersion.V6, rows::get).kept().pops() == 0;
         return isOver;
+    }
+
+    /// Returns the number of pops whose jobs have started again. One pop can take many jobs.
+    int repeatedPops() {
+        return repeatedReplies.size();
     }
 
     private SimulatedNode anyNode() {
@@ -133,7 +147,7 @@ final class JobClients {
             default -> RedisCommands.call("ZADD", "schedule", Integer.toString(pushed % 10), job);
         };
         write(new Command.DefinedCall(push), () -> {
-            if (!started.contains(job)) unstarted.add(job);
+            if (!started.containsKey(job)) unstarted.add(job);
         });
     }
 
@@ -168,7 +182,7 @@ final class JobClients {
     private void connect() {
         if (isOver) return;
         world.after(chance.between(World.MILLI, 40 * World.MILLI), () -> {
-            var node = anyNode();
+            var node = preferred != null && preferred.isReady() ? preferred : anyNode();
             if (node.isReady()) {
                 new Worker(node).pop();
             } else {
@@ -204,6 +218,10 @@ final class JobClients {
             });
         }
 
+        private boolean mayLeave() {
+            return !isStopped && host != preferred;
+        }
+
         void pop() {
             if (!isClosed) host.onLoop(this::serve);
         }
@@ -221,7 +239,7 @@ final class JobClients {
                 return;
             }
             // A worker that is killed while it waits.
-            if (!isStopped && chance.percent(5)) close();
+            if (mayLeave() && chance.percent(5)) close();
             Consumer<Outcome> reply = outcome -> answer(node, delivery, outcome);
             if (node.redelivery().coversScripts() && chance.percent(30)) {
                 request = SCRIPTS.get(chance.below(SCRIPTS.size()));
@@ -275,8 +293,8 @@ final class JobClients {
                 world.counts().count(FaultCounts.Kind.JOBS_DROPPED);
                 return;
             }
-            reply.lines().filter(line -> line.startsWith("job")).forEach(JobClients.this::run);
-            if (!isStopped && chance.percent(10)) {
+            reply.lines().filter(line -> line.startsWith("job")).forEach(job -> run(job, reply));
+            if (mayLeave() && chance.percent(10)) {
                 close();
             } else {
                 world.after(
@@ -286,9 +304,11 @@ final class JobClients {
         }
     }
 
-    private void run(String job) {
+    private void run(String job, String reply) {
         unstarted.remove(job);
-        boolean isFirst = started.add(job);
+        String firstReply = started.putIfAbsent(job, reply);
+        if (firstReply != null) repeatedReplies.add(firstReply);
+        boolean isFirst = firstReply == null;
         world.counts()
                 .count(isFirst ? FaultCounts.Kind.JOBS_STARTED : FaultCounts.Kind.JOBS_REPEATED);
         if (!isFirst && isHealthy)
