@@ -121,6 +121,11 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public void logSynced(long index) {
+        real.logSynced(index);
+    }
+
+    @Override
     public long flush(View now) {
         return real.flush(now);
     }

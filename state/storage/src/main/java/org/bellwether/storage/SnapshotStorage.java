@@ -15,6 +15,14 @@ public interface SnapshotStorage extends AppliedState {
     /// may leave the old state or the new one. It can be called on any thread.
     long durableIndex();
 
+    /// Reports that the log is synced through this index. Later commits stay in memory, because a
+    /// node cannot start with tables that are ahead of its log. There is no limit before the first
+    /// call, and none for an [installed][#install] state itself. Called on the event loop.
+    ///
+    /// @param index replaces the last one, and must cover no entry that is not synced, so it falls
+    ///              when the log is truncated
+    default void logSynced(long index) {}
+
     /// Makes at least the state in this view durable, including an installed state, and returns [#durableIndex]. A
     /// storage without a disk returns 0. This method blocks. It is called on a background thread, never concurrently.
     ///
