@@ -130,6 +130,18 @@ public interface KeyValueStore {
     /// Returns the current state of this node. It is cheap enough to call for every response.
     NodeView node();
 
+    /// Returns the newest applied revision that is on this node's own disk. The later ones are on
+    /// the disks of a majority of the voters.
+    default Revision syncedRevision() {
+        return node().revision();
+    }
+
+    /// Runs a task once this node's own disk has all writes that the node has applied by now. That
+    /// may be at once, and is never if the node stops first. The caller limits its waiting tasks.
+    default void awaitSynced(Runnable task) {
+        task.run();
+    }
+
     /// Returns the state of all nodes, as this node sees them.
     ClusterView cluster();
 

@@ -296,8 +296,14 @@ final class Invariants {
         tables.installed(name(node), nodes[node], storage);
     }
 
-    /// The next start applies the log after the durable tables.
+    /// The next start applies the log after the durable tables, so the synced log must contain
+    /// their last entry, unless they are a snapshot.
     void flushed(int node, long durable) {
+        var watched = nodes[node];
+        require(durable <= watched.appliedWithoutLog || durable < committed.size()
+                && watched.hasSynced(committed.get((int) durable).position()),
+                () -> "%s has stored its tables as of %d, which its log has not synced".formatted(
+                        name(node), durable));
         require(durable == 0 || durable >= nodes[node].base,
                 () -> "%s has durable tables as of %d, and its log begins after %d".formatted(
                         name(node), durable, nodes[node].base));
@@ -493,9 +499,6 @@ final class Invariants {
         require(watched.applied < committed.size(),
                 () -> "%s has applied %d, but no node has committed more than %d".formatted(
                         name(node), watched.applied, committed.size() - 1));
-        require(watched.applied <= Math.max(watched.synced.last(), watched.appliedWithoutLog),
-                () -> "%s has applied %d, its disk has synced %d".formatted(name(node),
-                        watched.applied, watched.synced.last()));
         answers.checkTurn();
     }
 

@@ -14,6 +14,7 @@ import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.MembershipChanges;
@@ -55,6 +56,7 @@ final class EntryApplier {
     private final StateMaintenance maintenance;
     private final Writes writes;
     private final Reads reads;
+    private final UnsyncedEntries unsynced;
     private final Deque<Entry> waiting = new ArrayDeque<>();
     private long waitingBytes;
     /// Raft has confirmed these reads, but they must see entries that are still waiting.
@@ -74,7 +76,7 @@ final class EntryApplier {
     EntryApplier(LocalState state, Loop loop, Limits limits, Slicing slicing, NodeContext context,
             EventLog events, ClusterTime time,
             ClusterMonitor cluster, StateMaintenance maintenance, Writes writes,
-            Reads reads) {
+            Reads reads, UnsyncedEntries unsynced) {
         this.loop = loop;
         this.limits = limits;
         this.context = context;
@@ -88,18 +90,24 @@ final class EntryApplier {
         this.maintenance = maintenance;
         this.writes = writes;
         this.reads = reads;
+        this.unsynced = unsynced;
     }
 
-    void apply(Effects effects) {
+    void apply(Effects effects, long syncedIndex) {
+        boolean awaitedSync = !waiting.isEmpty() && awaitsSync(waiting.getFirst());
+        unsynced.logSynced(syncedIndex);
         var committed = effects.committed();
-        if (!committed.isEmpty()) {
+        if (!committed.isEmpty() || awaitedSync) {
             waiting.addAll(committed);
             for (var entry : committed)
                 waitingBytes += entry.bytes();
             applyWaiting();
         }
-        long ticket = effects.readableThrough();
-        if (ticket == 0) return;
+        if (effects.readableThrough() > 0) confirmReads(effects.readableThrough());
+        if (context.raft() != null) unsynced.releaseWaiters();
+    }
+
+    private void confirmReads(long ticket) {
         if (waiting.isEmpty())
             reads.release(ticket);
         else
@@ -132,7 +140,8 @@ final class EntryApplier {
         long began = loop.nanoTime();
         boolean applied = false;
         try {
-            while (!waiting.isEmpty() && usedNanos < TURN_NANOS) {
+            while (!waiting.isEmpty() && usedNanos < TURN_NANOS
+                    && !awaitsSync(waiting.getFirst())) {
                 if (!applyDelivered(waiting.getFirst())) {
                     usedNanos = TURN_NANOS;
                     break;
@@ -191,6 +200,13 @@ final class EntryApplier {
             reads.release(confirmed.removeFirst().ticket());
     }
 
+    /// New rules take effect only once a restart would find them in the log. A repair reads its
+    /// entries from the disk, and would never catch up with those that are ahead of it.
+    private boolean awaitsSync(Entry entry) {
+        return !unsynced.isSynced(entry.index()) && (maintenance.divergence().isReapplying()
+                || entry.kind() == Entry.Kind.COMMANDS && Payload.isUpgrade(entry.payload()));
+    }
+
     private boolean applyDelivered(Entry entry) {
         // A snapshot already contains the entry, and Raft has not learned of the snapshot yet.
         if (entry.index() <= storage.appliedIndex()) return true;
@@ -204,6 +220,7 @@ final class EntryApplier {
     /// @throws StorageCongestedException if the storage is congested; the entry has changed nothing
     boolean apply(Entry entry) {
         if (!settle()) return false;
+        unsynced.applying(entry.index());
         var at = entry.position();
         switch (entry.kind()) {
             case COMMANDS -> {

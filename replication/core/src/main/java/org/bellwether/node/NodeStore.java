@@ -28,6 +28,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
@@ -38,6 +39,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.state.CommittedLog;
@@ -73,11 +75,12 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final StateMaintenance maintenance;
     private final NodeViews views;
     private final WriteDelays delays;
+    private final UnsyncedEntries unsynced;
 
     NodeStore(NodeContext context, Deadlines deadlines, LocalState state, Writes writes,
             LargeValueWrites largeValues, ManyPartWrites manyParts, GracefulShutdown shutdown,
             Reads reads, Waits waits, Broadcast broadcast,
-            StateMaintenance maintenance, NodeViews views, WriteDelays delays) {
+            StateMaintenance maintenance, NodeViews views, WriteDelays delays, UnsyncedEntries unsynced) {
         this.context = context;
         this.limits = deadlines.limits();
         this.deadlines = deadlines;
@@ -93,6 +96,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         this.maintenance = maintenance;
         this.views = views;
         this.delays = delays;
+        this.unsynced = unsynced;
     }
 
     private boolean isRunning() {
@@ -339,6 +343,16 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public NodeView node() {
         return views.node();
+    }
+
+    @Override
+    public Revision syncedRevision() {
+        return unsynced.syncedRevision();
+    }
+
+    @Override
+    public void awaitSynced(Runnable task) {
+        unsynced.awaitSynced(task);
     }
 
     @Override

@@ -22,6 +22,7 @@ import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogApplier;
 import org.bellwether.node.log.LogWriter;
+import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.loop.GuardedLoop;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
@@ -126,8 +127,10 @@ final class NodeWiring {
         // The log, the storage and the membership.
         this.events = new EventLog(Limits.EVENTS_MAX, platform.wallMillis());
         this.logWriter = new LogWriter(parts.log(), platform.disk(), loop, node::halt);
+        var unsynced = new UnsyncedEntries(local.storage());
         this.logApplier = new LogApplier(local.storage(), loop, limits, logWriter, cycles::apply);
         this.maintenance = new StateMaintenance(settings, platform, local, transport, logWriter,
+                unsynced,
                 new RepairParts(replaceable.checksumQuorum(), parts.wrongTables(), logApplier),
                 context, events, cycles::storageSuspected, cycles::snapshotInstalled);
         this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context,
@@ -156,7 +159,7 @@ final class NodeWiring {
         this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
                 writes, replaceable.voters());
         this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
-                time, cluster, maintenance, writes, reads);
+                time, cluster, maintenance, writes, reads, unsynced);
 
         // Features that are built on writes and reads.
         this.grace = new PauseGrace(settings.cluster());
@@ -184,7 +187,7 @@ final class NodeWiring {
 
         // The interface for clients, which the preferred leader uses too.
         this.store = new NodeStore(context, deadlines, local, writes, largeValues,
-                manyParts, shutdown, reads, waits, broadcast, maintenance, views, delays);
+                manyParts, shutdown, reads, waits, broadcast, maintenance, views, delays, unsynced);
         this.preference = new LeaderPreference(settings, store, replaceable.voters());
     }
 

@@ -191,9 +191,9 @@ final class RaftDriver implements LogWriter.Owner {
             applier.early().appended(persist.entries());
         }
         release(effects.sendNow());
-        applier.apply(effects);
+        applier.apply(effects, raft.syncedIndex());
         for (var fetch : effects.fetch()) {
-            logWriter.read(fetch.fromIndex(), fetch.bytesMax(),
+            logWriter.read(fetch.fromIndex(), raft.syncedIndex(), fetch.bytesMax(),
                     entries -> handle(new Event.Fetched(fetch.peer(), entries)));
         }
         if (effects.snapshotFrom() != null) maintenance.fetchFrom(effects.snapshotFrom());
@@ -229,7 +229,7 @@ final class RaftDriver implements LogWriter.Owner {
     private boolean isBehind() {
         if (applier.isBehind()) return true;
         var memory = context.memory();
-        return storage.appliedIndex() < raft.commitIndex()
+        return Math.min(storage.appliedIndex(), raft.syncedIndex()) < raft.commitIndex()
                 && memory.freeBytes() < memory.budget().commandBytes()
                 && raft.windowBytes() + applier.heapBytes() > backlogBytesMax;
     }
@@ -287,12 +287,11 @@ final class RaftDriver implements LogWriter.Owner {
 
     /// Corrects the applied index in a heartbeat reply. Raft counts every entry that it has handed
     /// over, but some may still wait in [EntryApplier]. A read on this node would miss those, so
-    /// Redis's `WAIT` must not count them.
+    /// Redis's `WAIT` must not count them. Nor may the index exceed the synced log: peers rely on
+    /// it for `WAITAOF`, and to choose a leader that has caught up.
     private Message withAppliedIndex(Message message) {
-        return message instanceof Message.HeartbeatReply reply
-                && reply.appliedIndex() > storage.appliedIndex()
-                        ? new Message.HeartbeatReply(reply.term(), reply.round(), reply.last(),
-                                storage.appliedIndex())
-                        : message;
+        if (!(message instanceof Message.HeartbeatReply reply)) return message;
+        return new Message.HeartbeatReply(reply.term(), reply.round(), reply.last(),
+                Math.min(storage.appliedIndex(), raft.appliedAndSyncedIndex()));
     }
 }

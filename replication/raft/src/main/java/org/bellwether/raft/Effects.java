@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param persist        one group for the disk; null if there is nothing to write
 /// @param sendWhenSynced vote requests, votes and acknowledgements. They leave in order, when this
 ///     group *and all groups before it* are synced; without a group, when all earlier groups are
-/// @param committed      entries that are committed and synced here: apply them in order, exactly
-///     once, before serving reads
+/// @param committed      apply these entries in order, exactly once, before serving reads. Their
+///     changes may be stored only up to [Raft#syncedIndex]
 /// @param readableThrough reads with this ticket or a lower one may be served from the state after
 ///     `committed`; 0 if no read is released. A read that no leader confirms is never released; its
 ///     caller gives up at its deadline

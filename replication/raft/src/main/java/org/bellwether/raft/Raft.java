@@ -35,6 +35,7 @@ public class Raft {
     final LeaderContact leaderContact;
 
     private final Voting voting;
+    private final EarlyDelivery earlyDelivery;
     private Ballot ballot;
     private Ballot syncedBallot;
     private long syncedIndex;
@@ -72,6 +73,7 @@ public class Raft {
         this.random = random;
         this.leaderContact = new LeaderContact(config);
         this.voting = new Voting(this);
+        this.earlyDelivery = new EarlyDelivery(config.windowBytesMax());
         this.lastReadRequest = (long) random.nextInt(Integer.MAX_VALUE) << Integer.SIZE;
         this.log = new RaftLog(base, termStarts, last, commitIndex, tail, memberships);
         this.ballot = ballot;
@@ -265,15 +267,16 @@ public class Raft {
             electorate = Electorate.of(membership(), self);
         }
         deliveredIndex = base.index();
+        earlyDelivery.snapshotInstalled(base.index());
     }
 
-    /// Delivers the entries that are committed *and synced here*, then releases the reads that need
-    /// no later entry.
+    /// Delivers committed entries, then releases the reads that need no later entry.
     private void deliverCommitted() {
-        long through = Math.min(commitIndex, syncedIndex);
-        while (deliveredIndex < through)
+        earlyDelivery.syncedThrough(syncedIndex);
+        while (deliveredIndex < commitIndex && earlyDelivery.admit(log.entry(deliveredIndex + 1)))
             out.commit(log.entry(++deliveredIndex));
-        log.shrinkWindow(deliveredIndex, config.windowBytesMax());
+        // An entry that leaves the window is fetched from the disk when a follower needs it.
+        log.shrinkWindow(appliedAndSyncedIndex(), config.windowBytesMax());
         long ticket = pendingReads.release(deliveredIndex);
         if (ticket > 0) out.release(ticket);
     }
@@ -495,9 +498,14 @@ public class Raft {
         return commitIndex;
     }
 
-    /// The last entry that was delivered for applying: it is committed, and synced on this node.
+    /// The last entry that was delivered for applying. It is committed, but may not be synced here.
     public long appliedIndex() {
         return deliveredIndex;
+    }
+
+    /// The last delivered entry that can be read from the log on disk.
+    public long appliedAndSyncedIndex() {
+        return Math.min(deliveredIndex, syncedIndex);
     }
 
     /// Whether the entry at this index was delivered, so that the node can apply it from its own

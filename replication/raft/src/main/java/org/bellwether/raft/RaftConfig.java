@@ -10,7 +10,8 @@ package org.bellwether.raft;
 ///     many ticks (ADR 2)
 /// @param uncommittedBytesMax the leader takes no proposals while its uncommitted entries are
 ///     larger than this
-/// @param windowBytesMax     committed entries that stay in memory
+/// @param windowBytesMax     committed entries that stay in memory, and so the limit for those that
+///     are delivered before their sync
 /// @param appendBytesMax     entries in one append, which always has at least one
 /// @param appendsInFlightMax unanswered appends per follower
 public record RaftConfig(int heartbeatTicks, int electionTicksMin, int hintTicksMax,

@@ -219,9 +219,9 @@ final class Core {
 
     // Snapshots.
 
-    /// Saves the state as of this index, and compacts the log up to there.
+    /// Saves the state as of this index, and compacts the log up to there, if it is synced.
     void compact(long index) {
-        if (index <= saved.size()) return;
+        if (index <= saved.size() || index > raft().syncedIndex()) return;
         saved = List.copyOf(applied.subList(0, (int) index));
         var base = saved.getLast().position();
         kept.subList(0, (int) (index - keptBase.index())).clear();

@@ -116,18 +116,48 @@ class DurabilityTest {
         assertEquals(3, leader.raft().commitIndex());
     }
 
-    /// Both followers have synced the entry, so it is committed whatever the leader's disk has. But
-    /// the leader itself waits for its disk.
+    /// Both followers have synced the entry, so it is committed whatever the leader's disk has.
     @Test
-    void committedEntryIsAppliedOnlyWhenItIsSyncedHere() {
+    void committedEntryIsAppliedBeforeItIsSyncedHere() {
         var leader = cores.elect(cores.n(1));
         leader.diskWaits = true;
         leader.propose("a");
         cores.settle();
         assertEquals(3, leader.raft().commitIndex());
-        assertEquals(2, leader.applied.size());
-        leader.sync();
         assertEquals(3, leader.applied.size());
+        assertEquals(2, leader.raft().appliedAndSyncedIndex());
+        leader.sync();
+        assertEquals(3, leader.raft().appliedAndSyncedIndex());
+    }
+
+    @Test
+    void unsyncedEntriesStayInMemory_andWaitForTheDiskAtTheLimit() {
+        var leader = cores.elect(cores.n(1));
+        leader.diskWaits = true;
+        var half = "-".repeat(leader.config.windowBytesMax() / 2);
+        for (int round = 0; round < 2; round++) {
+            int before = leader.applied.size();
+            leader.propose(half, half, half);
+            cores.settle();
+            assertEquals(before + 3, leader.raft().commitIndex());
+            assertEquals(before + 2, leader.applied.size());
+            assertTrue(leader.raft().log.inMemory(before + 1));
+            leader.sync();
+            assertEquals(before + 3, leader.applied.size());
+        }
+    }
+
+    @Test
+    void membershipAndLaterEntriesWaitForTheSync() {
+        var leader = cores.elect(cores.n(1));
+        leader.diskWaits = true;
+        leader.handle(new Event.Reconfigure(leader.raft().membership()));
+        leader.propose("a");
+        cores.settle();
+        assertEquals(4, leader.raft().commitIndex());
+        assertEquals(2, leader.applied.size());
+        leader.syncGroups(1);
+        assertEquals(4, leader.applied.size());
     }
 
     @Test
@@ -176,9 +206,9 @@ class DurabilityTest {
                 new Message.Append(3, new Position(0, 1), List.of(entry(3, 2), entry(3, 3)), 3));
         assertEquals(3, follower.raft().commitIndex());
         follower.syncGroups(1);
-        assertEquals(1, follower.applied.size());
+        assertEquals(1, follower.raft().appliedAndSyncedIndex());
         follower.sync();
-        assertEquals(3, follower.applied.size());
+        assertEquals(3, follower.raft().appliedAndSyncedIndex());
     }
 
     /// The same entries were truncated and came back. The first copy is synced, but its truncation
@@ -194,11 +224,11 @@ class DurabilityTest {
         assertEquals(new Position(2, 3), follower.raft().last());
         assertEquals(3, follower.raft().commitIndex());
         follower.syncGroups(1);
-        assertEquals(1, follower.applied.size(), "a crash now may leave 3.2 at the end");
+        assertEquals(1, follower.raft().appliedAndSyncedIndex(), "a crash now may leave 3.2 at the end");
         follower.syncGroups(1);
-        assertEquals(1, follower.applied.size());
+        assertEquals(1, follower.raft().appliedAndSyncedIndex());
         follower.sync();
-        assertEquals(3, follower.applied.size());
+        assertEquals(3, follower.raft().appliedAndSyncedIndex());
     }
 
     /// The same, but a snapshot removed the first copy.

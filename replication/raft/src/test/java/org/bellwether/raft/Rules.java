@@ -90,7 +90,8 @@ final class Rules {
         for (var entry : effects.committed()) {
             require(entry.index() == ++index, "applied out of order", core, entry);
             require(entry.index() <= core.raft().commitIndex(), "applied early", core, entry);
-            require(keeps(core, entry.position()), "applied before synced", core, entry);
+            require(entry.kind() != Entry.Kind.MEMBERSHIP || keeps(core, entry.position()),
+                    "applied a membership before it was synced", core, entry);
         }
     }
 

@@ -17,7 +17,7 @@ import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow.Group;
 
 /// `WAIT` and `WAITAOF`: the number of replicas that have this client's writes. An acknowledged write is on the disks of a
-/// majority, so these replicas count at once. The others count when they have applied it.
+/// majority, so these replicas count at once. The others count when they have applied and synced it.
 public final class WaitCommands implements ReplicaWaits.Wait {
     private static final Group REPLICATION = new Group("generic", AclCategory.CONNECTION);
 
@@ -94,7 +94,7 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         timeoutMillis(arguments, 3);
         long index = coveringIndex(session);
         out.array(2);
-        out.integer(index > 0 ? 1 : 0);
+        out.integer(isOnOwnDisk(session) ? 1 : 0);
         out.integer(count(session, index, session.server().store().cluster()));
     }
 
@@ -118,7 +118,7 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         int count = count(request.session(), index, cluster);
         boolean late = request.isLastOfClient()
                 || hasDeadline && System.nanoTime() - deadlineNanos >= 0;
-        boolean enough = count >= replicas && (localDisks < 1 || index > 0);
+        boolean enough = count >= replicas && (localDisks < 1 || isOnOwnDisk(request.session()));
         if (!enough && !late) return false;
         request.answer(out -> answer(count, out));
         return true;
@@ -127,9 +127,13 @@ public final class WaitCommands implements ReplicaWaits.Wait {
     private void answer(int count, ReplyWriter out) {
         if (localDisks >= 0) {
             out.array(2);
-            out.integer(index > 0 ? 1 : 0);
+            out.integer(isOnOwnDisk(request.session()) ? 1 : 0);
         }
         out.integer(count);
+    }
+
+    private static boolean isOnOwnDisk(Session session) {
+        return session.server().store().syncedRevision().compareTo(session.written()) >= 0;
     }
 
     /// The reply to a write contains a revision, but replicas report log entries. When this node has applied the revision,
@@ -145,10 +149,13 @@ public final class WaitCommands implements ReplicaWaits.Wait {
     private static int count(Session session, long index, ClusterView cluster) {
         boolean wrote = !session.written().equals(Revision.NONE);
         var reports = session.server().node().applied();
+        var self = session.server().store().node().self().id();
         int voters = 0;
         int applied = 0;
         for (var peer : cluster.members()) {
             if (peer.member().voter()) voters++;
+            // Only the other nodes' indexes are limited to their synced logs.
+            if (peer.member().id().equals(self) && !isOnOwnDisk(session)) continue;
             boolean leads = peer.member().id().equals(cluster.leader());
             boolean hasApplied = index > 0 && peer.appliedIndex() >= index
                     || wrote && reports.hasApplied(peer.member().id(), session.written());

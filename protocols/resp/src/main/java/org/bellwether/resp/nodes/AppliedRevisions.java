@@ -11,8 +11,8 @@ import org.bellwether.api.Revision;
 import org.bellwether.frontend.Capability;
 import org.bellwether.resp.nodes.NodeNotices.Topic;
 
-/// Learns without delay which nodes have applied a write. Heartbeats tell the same, only later, so
-/// a lost notice needs no retry.
+/// Learns without delay which nodes have applied and synced a write. Heartbeats tell the same,
+/// only later, so a lost notice needs no retry.
 public final class AppliedRevisions {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -33,7 +33,7 @@ public final class AppliedRevisions {
         notices.on(Topic.APPLIED, (from, in) -> onApplied(from, new Revision(in.i64())));
     }
 
-    /// Asks all replicas, which may include this node, to report when they have applied a revision.
+    /// Asks this node and all replicas to report when they have applied and synced a revision.
     public void request(Revision revision) {
         if (revision.compareTo(requested) <= 0 || !Capability.APPLIED_REPORTS.isIn(store)) return;
         requested = revision;
@@ -45,7 +45,7 @@ public final class AppliedRevisions {
             if (leader == null || !peer.equals(leader.id()))
                 notices.send(peer, Topic.AWAITED.begin().i64(revision.number()));
         }
-        if (!node.leads()) onRequest(node.self().id(), revision);
+        onRequest(node.self().id(), revision);
     }
 
     public boolean hasApplied(NodeId node, Revision revision) {
@@ -55,16 +55,22 @@ public final class AppliedRevisions {
     private void onRequest(NodeId from, Revision revision) {
         if (awaited.put(from, revision) != null) return;
         store.awaitCaughtUp(new Consistency.AtLeast(revision), TIMEOUT, outcome -> {
-            var newest = awaited.remove(from);
-            if (!(outcome instanceof Outcome.Applied)) return;
-            var node = store.node();
-            if (from.equals(node.self().id())) {
-                onApplied(from, node.revision());
-            } else {
-                notices.send(from, Topic.APPLIED.begin().i64(node.revision().number()));
-            }
-            if (newest != null && newest.compareTo(revision) > 0) onRequest(from, newest);
+            if (outcome instanceof Outcome.Applied)
+                store.awaitSynced(() -> report(from, revision));
+            else
+                awaited.remove(from);
         });
+    }
+
+    private void report(NodeId to, Revision revision) {
+        var newest = awaited.remove(to);
+        var synced = store.syncedRevision();
+        if (to.equals(store.node().self().id())) {
+            onApplied(to, synced);
+        } else {
+            notices.send(to, Topic.APPLIED.begin().i64(synced.number()));
+        }
+        if (newest != null && newest.compareTo(revision) > 0) onRequest(to, newest);
     }
 
     private void onApplied(NodeId node, Revision revision) {

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import org.bellwether.api.Limits;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Entry;
+import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageCongestedException;
@@ -35,7 +36,7 @@ public final class LogApplier {
         this.apply = apply;
     }
 
-    /// @param through index of the last entry to apply; it may rise meanwhile
+    /// @param through index of the last entry to apply, which must be synced; it may rise meanwhile
     public void applyThrough(LongSupplier through, Runnable done) {
         if (logWriter.isStopped()) return;
         long applied = storage.appliedIndex();
@@ -44,12 +45,27 @@ public final class LogApplier {
         } else if (storage.isCongested()) {
             retry(through, done);
         } else {
-            logWriter.read(applied + 1, limits.appendBytesMax(), entries -> {
+            logWriter.read(applied + 1, through.getAsLong(), limits.appendBytesMax(), entries -> {
                 if (entries.isEmpty())
                     throw new IllegalStateException("the log lost entry " + (applied + 1));
                 apply(entries, through, done);
             });
         }
+    }
+
+    /// Applies all entries that Raft has delivered by now, each once it is synced, and the later
+    /// ones that are synced meanwhile.
+    public void applyDelivered(Raft raft, Runnable done) {
+        applyAtLeast(raft.appliedIndex(), raft::appliedAndSyncedIndex, done);
+    }
+
+    private void applyAtLeast(long index, LongSupplier through, Runnable done) {
+        applyThrough(through, () -> {
+            if (storage.appliedIndex() >= index)
+                done.run();
+            else
+                loop.schedule(RETRY, () -> applyAtLeast(index, through, done));
+        });
     }
 
     /// Applies as many entries as one turn of the loop may, and the others in the next turns.
@@ -63,7 +79,6 @@ public final class LogApplier {
         long end = loop.nanoTime() + Limits.TURN_APPLY_TIME.toNanos();
         try {
             for (int i = 0; i < entries.size(); i++) {
-                if (entries.get(i).index() > through.getAsLong()) break;
                 boolean isTurnOver = i > 0 && loop.nanoTime() - end >= 0;
                 if (isTurnOver || !apply.test(entries.get(i))) {
                     var others = entries.subList(i, entries.size());

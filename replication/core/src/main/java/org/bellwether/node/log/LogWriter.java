@@ -198,8 +198,12 @@ public final class LogWriter {
         if (!stopped && (!nextGroups.isEmpty() || !nextPromises.isEmpty())) writeNextBatch();
     }
 
-    public void read(long fromIndex, int bytesMax, Consumer<List<Entry>> done) {
-        run(() -> log.read(fromIndex, bytesMax), done);
+    /// Reads entries on the disk thread.
+    ///
+    /// @param throughIndex must be synced. After it, the disk may have entries that Raft has replaced
+    public void read(long fromIndex, long throughIndex, int bytesMax, Consumer<List<Entry>> done) {
+        run(() -> log.read(fromIndex, bytesMax).stream()
+                .takeWhile(entry -> entry.index() <= throughIndex).toList(), done);
     }
 
     /// Calls [LogStore#compact] on the disk thread, after all groups submitted before. Only a batch that waits

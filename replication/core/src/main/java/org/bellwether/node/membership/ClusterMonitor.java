@@ -205,7 +205,8 @@ public final class ClusterMonitor {
     ///
     /// @param elapsedMillis see [PeerMessage.StatusBroadcast]
     public void broadcastStatus(Raft raft, long elapsedMillis, long nowNanos) {
-        var status = views.collect(raft, storage.appliedIndex(), divergence.announcement(),
+        long appliedAndSynced = Math.min(storage.appliedIndex(), raft.syncedIndex());
+        var status = views.collect(raft, appliedAndSynced, divergence.announcement(),
                 elapsedMillis, nowNanos);
         if (!hasAppliedEntryOfTerm(raft)) return;
         for (var member : raft.membership().members()) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
+import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.SnapshotStorage;
 
@@ -14,13 +15,15 @@ public final class CommittedLog {
 
     private final SnapshotStorage storage;
     private final LogWriter logWriter;
+    private final UnsyncedEntries unsynced;
     private final NodeContext context;
     private final Checkpointer checkpointer;
 
-    CommittedLog(SnapshotStorage storage, LogWriter logWriter, NodeContext context,
-            Checkpointer checkpointer) {
+    CommittedLog(SnapshotStorage storage, LogWriter logWriter, UnsyncedEntries unsynced,
+            NodeContext context, Checkpointer checkpointer) {
         this.storage = storage;
         this.logWriter = logWriter;
+        this.unsynced = unsynced;
         this.context = context;
         this.checkpointer = checkpointer;
     }
@@ -48,16 +51,23 @@ public final class CommittedLog {
         return lastIndex() == 0 ? 0 : storage.metadata().stamp().clockMillis();
     }
 
-    /// Reads about 1 MiB of entries on the disk thread. The last ones may be after [#lastIndex], and
-    /// then are not known to be committed.
+    /// Reads about 1 MiB of committed entries on the disk thread, once the first one is synced.
     ///
+    /// @param index at most [#lastIndex]
     /// @param done gets no entries if the log is compacted beyond `index`; not called if the node stops
     public void read(long index, Consumer<List<Entry>> done) {
+        if (unsynced.isSynced(index))
+            readSynced(index, done);
+        else
+            unsynced.awaitSynced(() -> readSynced(index, done));
+    }
+
+    private void readSynced(long index, Consumer<List<Entry>> done) {
         var raft = context.raft();
         if (raft == null) return;
         if (index <= raft.base().index())
             done.accept(List.of());
         else
-            logWriter.read(index, READ_BYTES, done);
+            logWriter.read(index, raft.appliedAndSyncedIndex(), READ_BYTES, done);
     }
 }

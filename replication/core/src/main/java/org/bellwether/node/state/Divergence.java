@@ -318,7 +318,7 @@ public final class Divergence {
         agreed = null;
         if (storage.appliedIndex() < raft.appliedIndex()) {
             reapplying = true;
-            applier.applyThrough(raft::appliedIndex, () -> {
+            applier.applyDelivered(raft, () -> {
                 reapplying = false;
                 repaired();
             });

@@ -25,6 +25,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.log.LogWriter;
+import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Raft;
@@ -63,7 +64,7 @@ public final class StateMaintenance {
     /// @param suspected run when the tables turn out to be wrong: callers that wait for them need an answer
     /// @param installed told when a snapshot has replaced the tables
     public StateMaintenance(NodeSettings settings, Platform platform, LocalState state,
-            Transport transport, LogWriter logWriter, RepairParts repair,
+            Transport transport, LogWriter logWriter, UnsyncedEntries unsynced, RepairParts repair,
             NodeContext context, EventLog events, Runnable suspected,
             Consumer<SnapshotHead> installed) {
         this.self = settings.self();
@@ -103,7 +104,7 @@ public final class StateMaintenance {
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, background, context, source,
                 settings.maintenance(), loop.nanoTime());
-        this.committedLog = new CommittedLog(storage, logWriter, context, checkpointer);
+        this.committedLog = new CommittedLog(storage, logWriter, unsynced, context, checkpointer);
     }
 
     private KeyView keyView() {
