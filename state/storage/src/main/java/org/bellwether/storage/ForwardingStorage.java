@@ -126,6 +126,11 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public boolean canFlush(View view) {
+        return real.canFlush(view);
+    }
+
+    @Override
     public long flush(View now) {
         return real.flush(now);
     }

@@ -24,6 +24,7 @@ public final class MemoryStorage implements Storage {
     private final @Nullable TableFile file;
     private final HeapShare share;
     private final int chunksMax;
+    private final SyncedLog log = new SyncedLog();
     private MemoryRows rows;
     private Expiries expiries = new Expiries();
     private @Nullable LargeCommit settling;
@@ -292,12 +293,23 @@ public final class MemoryStorage implements Storage {
     }
 
     @Override
+    public void logSynced(long index) {
+        log.syncedThrough(index);
+    }
+
+    @Override
+    public boolean canFlush(View view) {
+        return file == null || log.allowsFlush(view);
+    }
+
+    @Override
     public long flush(View now) {
         if (file == null) return 0;
         var own = now instanceof OverlayView overlay ? overlay.below() : now;
         if (!(own instanceof MemoryView view)) {
             throw new IllegalStateException("this view belongs to another storage");
         }
+        if (!canFlush(now)) throw SyncedLog.refusal(now);
         file.write(now, view.origin());
         durable = view.appliedIndex();
         return durable;
@@ -343,6 +355,7 @@ public final class MemoryStorage implements Storage {
         expiries = restored.expiries();
         metadata = restored.metadata();
         origin = restored.origin();
+        log.installed(metadata);
         durable = Math.min(durable, metadata.appliedIndex());
         heldBytes = bytesHeld();
     }

@@ -23,11 +23,17 @@ public interface SnapshotStorage extends AppliedState {
     ///              when the log is truncated
     default void logSynced(long index) {}
 
+    /// Whether the [synced log][#logSynced] allows a [#flush] of this view. On any thread.
+    default boolean canFlush(View view) {
+        return true;
+    }
+
     /// Makes at least the state in this view durable, including an installed state, and returns [#durableIndex]. A
     /// storage without a disk returns 0. This method blocks. It is called on a background thread, never concurrently.
     ///
     /// @param now a view of this storage that is not older than the last installation; the caller closes it
     /// @throws StorageFullException if the disk is full. Nothing is lost, and the caller may retry
+    /// @throws StorageBehindException unless [#canFlush]. Earlier commits may have become durable
     long flush(View now);
 
     /// Whether a flush writes only the latest changes, and not all rows.

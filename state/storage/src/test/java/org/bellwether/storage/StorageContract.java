@@ -360,7 +360,7 @@ public abstract class StorageContract extends RowStorageContract {
 
     // Replacing everything.
 
-    private Restore restored(long applied, NavigableMap<Bytes, Versioned> state) {
+    Restore restored(long applied, NavigableMap<Bytes, Versioned> state) {
         var restore = storage.restore();
         state.forEach(restore::put);
         restore.finish(TestCommits.of(applied, new Revision(applied), state),
@@ -368,7 +368,7 @@ public abstract class StorageContract extends RowStorageContract {
         return restore;
     }
 
-    private static NavigableMap<Bytes, Versioned> state(int from, int count) {
+    static NavigableMap<Bytes, Versioned> state(int from, int count) {
         var state = new TreeMap<Bytes, Versioned>();
         for (int i = from; i < from + count; i++)
             state.put(Bytes.utf8("k" + i), value(i));

@@ -21,7 +21,7 @@ final class Checkpointer {
 
     private final SnapshotStorage storage;
     private final LogWriter logWriter;
-    private final BackgroundThread background;
+    private final TableFlusher flusher;
     private final NodeContext context;
     private final SnapshotSource source;
     private final MaintenanceConfig config;
@@ -47,12 +47,12 @@ final class Checkpointer {
 
     private record Sample(long nanos, long applied, long bytes) {}
 
-    Checkpointer(SnapshotStorage storage, LogWriter logWriter, BackgroundThread background,
+    Checkpointer(SnapshotStorage storage, LogWriter logWriter, TableFlusher flusher,
             NodeContext context,
             SnapshotSource source, MaintenanceConfig config, long nowNanos) {
         this.storage = storage;
         this.logWriter = logWriter;
-        this.background = background;
+        this.flusher = flusher;
         this.context = context;
         this.source = source;
         this.config = config;
@@ -117,12 +117,7 @@ final class Checkpointer {
         flushing = true;
         flushNanos = nowNanos;
         long bytes = bytesApplied;
-        var view = storage.view();
-        background.run(() -> {
-            try (view) {
-                return storage.flush(view);
-            }
-        }, _ -> {
+        flusher.flush(() -> {
             flushing = false;
             bytesAtFlush = bytes;
         }, failed -> {
@@ -141,12 +136,7 @@ final class Checkpointer {
             done.run();
             return;
         }
-        var view = storage.view();
-        background.run(() -> {
-            try (view) {
-                return storage.flush(view);
-            }
-        }, _ -> done.run(), _ -> done.run());
+        flusher.flush(done, _ -> done.run());
     }
 
     private void compactLog(Raft raft) {

@@ -13,6 +13,7 @@ import org.bellwether.raft.Event;
 import org.bellwether.storage.Restore;
 import org.bellwether.storage.SliceDecoder;
 import org.bellwether.storage.SnapshotStorage;
+import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.TableChecksum;
@@ -45,6 +46,7 @@ final class SnapshotFetch {
     private final SnapshotStorage storage;
     private final Loop loop;
     private final BackgroundThread background;
+    private final TableFlusher flusher;
     private final NodeContext context;
     private final Owner owner;
     private long transfers;
@@ -116,13 +118,14 @@ final class SnapshotFetch {
 
     /// @param transfers number of the last transfer; numbers must never repeat, not even after a
     ///                  restart
-    SnapshotFetch(SnapshotStorage storage, Loop loop, BackgroundThread background,
+    SnapshotFetch(SnapshotStorage storage, Loop loop, BackgroundThread background, TableFlusher flusher,
             NodeContext context,
             Owner owner,
             long transfers) {
         this.storage = storage;
         this.loop = loop;
         this.background = background;
+        this.flusher = flusher;
         this.context = context;
         this.owner = owner;
         this.transfers = transfers;
@@ -275,14 +278,9 @@ final class SnapshotFetch {
     }
 
     private void makeDurable(Transfer now, SnapshotHead head) {
-        var view = storage.view();
-        background.run(() -> {
-            try (view) {
-                return storage.flush(view);
-            }
-        }, _ -> reportInstalled(now, head), failed -> {
+        flusher.flush(() -> reportInstalled(now, head), failed -> {
             // Until there is space, the node has the new tables and the old log, as after a crash.
-            if (failed instanceof StorageFullException) {
+            if (failed instanceof StorageCongestedException) {
                 retryLater(now, () -> makeDurable(now, head));
             } else {
                 context.fail(failed);

@@ -58,6 +58,7 @@ public final class StateMaintenance {
     private final Eviction eviction;
     private final NodeStatistics statistics;
     private final Machine machine;
+    private final TableFlusher flusher;
     private final Divergence divergence;
     private final Consumer<SnapshotHead> installed;
 
@@ -91,7 +92,8 @@ public final class StateMaintenance {
         this.eviction = new Eviction(state, settings, context, census, flushedKeys, urgent, loop);
         this.statistics = new NodeStatistics(machine, context, census, this::keyView, background,
                 loop);
-        this.fetch = new SnapshotFetch(storage, loop, background, context, new FetchOwner(),
+        this.flusher = new TableFlusher(storage, background, loop, context);
+        this.fetch = new SnapshotFetch(storage, loop, background, flusher, context, new FetchOwner(),
                 platform.firstRequestId());
         this.divergence = new Divergence(settings, loop, state, repair, background, context, events,
                 fetch,
@@ -102,7 +104,7 @@ public final class StateMaintenance {
                     rangeScans.tablesSuspected();
                     suspected.run();
                 });
-        this.checkpointer = new Checkpointer(storage, logWriter, background, context, source,
+        this.checkpointer = new Checkpointer(storage, logWriter, flusher, context, source,
                 settings.maintenance(), loop.nanoTime());
         this.committedLog = new CommittedLog(storage, logWriter, unsynced, context, checkpointer);
     }
@@ -279,6 +281,7 @@ public final class StateMaintenance {
     public void close(Outcome outcome) {
         source.close();
         fetch.close();
+        flusher.close();
         backups.close();
         comparisons.close();
         scans.close(outcome);

@@ -49,8 +49,9 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
     private final List<String> refusals = new ArrayList<>();
     private final FaultyStorage tables = new FaultyStorage(new MemoryStorage(),
             FaultyStorage.CommitFault.NONE);
-    private final SnapshotFetch fetch = new SnapshotFetch(tables, loop,
-            new BackgroundThread(background::add, loop, this), this, this, 100);
+    private final BackgroundThread thread = new BackgroundThread(background::add, loop, this);
+    private final SnapshotFetch fetch = new SnapshotFetch(tables, loop, thread,
+            new TableFlusher(tables, thread, loop, this), this, this, 100);
 
     private static Member member(NodeId id, int port) {
         return new Member(id, "n" + port, true, new Address("m", port), new Address("m", 9 + port));

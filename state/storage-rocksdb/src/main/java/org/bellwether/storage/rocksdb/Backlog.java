@@ -82,6 +82,10 @@ final class Backlog {
         return filling.bytes() + frozenBytes.get();
     }
 
+    int frozenCount() {
+        return frozen.get().size();
+    }
+
     boolean isFrozen() {
         return !frozen.get().isEmpty();
     }

@@ -13,6 +13,7 @@ import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
+import org.bellwether.storage.SyncedLog;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -42,6 +43,8 @@ final class Database {
     private static final long FILE_BATCH_BYTES_MIN = 8 << 20;
     /// From this size on, so does one with a [NewKeyRun].
     private static final long RUN_BYTES_MIN = 4 << 20;
+    /// Every view ends a buffer, and reads search them all, so only so many may wait for the log.
+    static final int WAITING_BUFFERS_MAX = 256;
     private static final byte[] NOTHING = {};
 
     final References references;
@@ -52,6 +55,9 @@ final class Database {
     private final RocksDB db;
     private final BacklogThread drain;
     private final Backlog backlog = new Backlog();
+    private final SyncedLog log;
+    /// Whether [#drain] may have stopped because of the log.
+    private volatile boolean hasStoppedForLog;
     private final Object draining = new Object();
     private final BatchWriter rows = new BatchWriter();
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -77,8 +83,8 @@ final class Database {
 
     /// @param closed called when the last reference was released and the files are closed
     Database(Place place, RocksConfig config, Options options, BacklogThread drain,
-            SlowDiskDetector slowness,
-            Runnable closed) {
+            SlowDiskDetector slowness, SyncedLog log, Runnable closed) {
+        this.log = log;
         this.drain = drain;
         this.slowDiskDetector = slowness;
         this.place = place;
@@ -102,7 +108,7 @@ final class Database {
             this.db = opened;
             this.health = new DatabaseHealth(opened, config, writing);
             this.pace = new CompactionPace(opened, place.path(), config);
-            this.reclaimer = new SpaceReclaimer(this, pace, config);
+            this.reclaimer = new SpaceReclaimer(this, pace, config, log);
             pace.adapt();
             this.durations = ExpirySearch.forDurations(opened, backlog);
             this.dates = ExpirySearch.forDates(opened, backlog);
@@ -148,8 +154,9 @@ final class Database {
         return db;
     }
 
+    /// Includes the unused rest of each buffer, which adds up while many wait.
     long backlogBytes() {
-        return backlog.bytes();
+        return backlog.bytes() + (long) backlog.frozenCount() * RowRecords.CHUNK_BYTES_MAX;
     }
 
     /// [CompactionPace#fileBytes]
@@ -241,6 +248,16 @@ final class Database {
         if (backlog.isFrozen()) scheduleDrain();
     }
 
+    /// Continues with the commits that have waited for the log.
+    void logSynced() {
+        if (hasStoppedForLog && !waitsForLog()) scheduleDrain();
+    }
+
+    private boolean waitsForLog() {
+        var oldest = backlog.oldest();
+        return oldest != null && !log.covers(oldest.metadata());
+    }
+
     private void scheduleDrain() {
         if (!drainScheduled.compareAndSet(false, true)) return;
         drain.run(() -> {
@@ -270,11 +287,12 @@ final class Database {
         }
     }
 
-    /// Writes all frozen commits to RocksDB.
+    /// Writes the frozen buffers to RocksDB, as far as the synced log covers them.
     ///
     /// @throws StorageException if that fails; the commits that are not written are kept
     void drain() {
         synchronized (draining) {
+            hasStoppedForLog = false;
             requireWorking();
             if (health.isInDoubt()) health.probe();
             pace.adapt();
@@ -282,6 +300,10 @@ final class Database {
             db.setPerfLevel(PerfLevel.DISABLE);
             for (var next = backlog.oldest(); next != null
                     && !drain.isClosed(); next = backlog.oldest()) {
+                // Set before the check, so that a sync at this moment schedules another drain.
+                hasStoppedForLog = true;
+                if (!log.covers(next.metadata())) return;
+                hasStoppedForLog = false;
                 if (!writeAsFile(next)) writeAsBatch(next);
                 next.onWritten(this);
                 backlog.removeOldest();
@@ -393,7 +415,8 @@ final class Database {
     boolean isCongested() {
         // Also reports a failure while there are no requests, so that the node stops early.
         requireWorking();
-        boolean isLong = backlog.bytes() >= Math.max(config.memtableBytes(), 2 * bufferBytes());
+        boolean isLong = backlog.bytes() >= Math.max(config.memtableBytes(), 2 * bufferBytes())
+                || backlog.frozenCount() >= WAITING_BUFFERS_MAX && waitsForLog();
         if (!isLong && !health.isCheckDue() && !pace.lacksSpace()) return false;
         health.check();
         freezeIfLarge();

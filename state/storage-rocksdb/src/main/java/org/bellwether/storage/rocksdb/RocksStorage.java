@@ -16,6 +16,7 @@ import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
+import org.bellwether.storage.SyncedLog;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
@@ -26,6 +27,7 @@ import org.rocksdb.Options;
 /// [Backlog]. A background thread passes them to RocksDB, one [CommitBuffer] at a time. RocksDB keeps them in memory
 /// first, and later writes them to files in order. A crash loses the commits that were only in memory. Every batch
 /// contains the applied index, so the recovered state is always consistent and its index is known.
+/// RocksDB writes files at any time, so it gets a buffer only when the [SyncedLog] covers it.
 ///
 /// Details that the contract leaves open:
 /// * Rows that are read or written often are kept in caches of the event loop, which also know most absent keys.
@@ -46,6 +48,7 @@ public final class RocksStorage implements Storage {
     private final RocksConfig config;
     private final Tuning tuning;
     private final SlowDiskDetector slowDiskDetector;
+    private final SyncedLog log = new SyncedLog();
     private final Readers readers = new Readers();
     private final BacklogThread drain = new BacklogThread();
     private final DatabaseReplacement replacement;
@@ -121,7 +124,7 @@ public final class RocksStorage implements Storage {
         references.acquire("the storage");
         try {
             return new Database(new Database.Place(number, folder.state(number), fresh),
-                    config, tuning.options(), drain, slowDiskDetector, references::release);
+                    config, tuning.options(), drain, slowDiskDetector, log, references::release);
         } catch (StorageException failed) {
             references.release();
             throw failed;
@@ -328,8 +331,20 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
+    public void logSynced(long index) {
+        log.syncedThrough(index);
+        database.logSynced();
+    }
+
+    @Override
+    public boolean canFlush(View view) {
+        return log.allowsFlush(view);
+    }
+
+    @Override
     public long flush(View now) {
         requireOpen();
+        boolean isComplete = canFlush(now);
         var flushed = database;
         flushed.references.acquire("the storage");
         try {
@@ -344,6 +359,7 @@ public final class RocksStorage implements Storage {
             flushed.references.release();
         }
         removeReplaced();
+        if (!isComplete) throw SyncedLog.refusal(now);
         return durable;
     }
 
@@ -383,6 +399,7 @@ public final class RocksStorage implements Storage {
         }
         var installed = restored.take(this);
         replaceBy(installed);
+        log.installed(installed.metadata());
         durable = Math.min(durable, installed.writtenMetadata().appliedIndex());
         rows.clear();
         absent.forget();

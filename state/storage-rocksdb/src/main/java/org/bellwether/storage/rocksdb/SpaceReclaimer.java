@@ -1,7 +1,9 @@
 package org.bellwether.storage.rocksdb;
 
 import java.time.Duration;
+import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.StorageException;
+import org.bellwether.storage.SyncedLog;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactionOptions;
@@ -31,6 +33,7 @@ final class SpaceReclaimer {
 
     private final Database database;
     private final CompactionPace pace;
+    private final SyncedLog log;
     private final long shrunkBytesMin;
     /// By how much the rows have shrunk since the last pass, and since the last merge of all levels.
     private long shrunkSincePass;
@@ -40,8 +43,13 @@ final class SpaceReclaimer {
     /// When the rows had last shrunk too little for a pass.
     private long contentNanos = System.nanoTime();
     private @Nullable Pass latest;
+    private @Nullable DuePass due;
 
-    SpaceReclaimer(Database database, CompactionPace pace, RocksConfig config) {
+    /// A pass that waits until the log has synced its deletes, since RocksDB gets them no earlier.
+    private record DuePass(CommitMetadata after, long sinceNanos, boolean merges, boolean retries) {}
+
+    SpaceReclaimer(Database database, CompactionPace pace, RocksConfig config, SyncedLog log) {
+        this.log = log;
         this.database = database;
         this.pace = pace;
         this.shrunkBytesMin = config.memtableBytes() / MEMTABLE_SHARE;
@@ -58,6 +66,19 @@ final class SpaceReclaimer {
     /// Called regularly. Starts a pass if one is due.
     void poll() {
         long now = System.nanoTime();
+        if (due == null) plan(now);
+        var next = due;
+        if (next == null) return;
+        // The log itself may be waiting for the space.
+        boolean isOverdue = pace.lacksSpace() && now - next.sinceNanos >= RETRY_NANOS;
+        if (!log.covers(next.after) && !isOverdue) return;
+        due = null;
+        database.references.acquire("the storage");
+        latest = new Pass(next.merges, next.retries);
+        latest.thread.start();
+    }
+
+    private void plan(long now) {
         if (shrunkSincePass < shrunkBytesMin) contentNanos = now;
         boolean isUrgent = pace.lacksSpace();
         if (latest != null && !latest.allowsNext(now, isUrgent)) return;
@@ -72,9 +93,7 @@ final class SpaceReclaimer {
             mayHaveOldRows = false;
         }
         database.freezeAll();
-        database.references.acquire("the storage");
-        latest = new Pass(merges, retries);
-        latest.thread.start();
+        due = new DuePass(database.metadata(), now, merges, retries);
     }
 
     /// Makes a running pass end soon.

@@ -23,6 +23,7 @@ import org.bellwether.storage.Stamp;
 import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.storage.SyncedLog;
 import org.bellwether.storage.TableChecksum;
 import org.bellwether.storage.TestCommits;
 import org.bellwether.storage.View;
@@ -71,7 +72,7 @@ class TableDamageTest {
             database = new Database(new Database.Place(1, path, false), KilledWriter.small(),
                     tuning.options(), drain,
                     new SlowDiskDetector(RocksConfig.DEFAULT.slowReadThreshold()),
-                    tuning::close);
+                    new SyncedLog(), tuning::close);
         }
 
         void commit(Change row) {
