@@ -88,6 +88,10 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         Wiring.REAL.withStorages(
                                 (node, real) -> node == 0 ? new SkippingStorage(real) : real)),
 
+                new PlantedBug("tables stored before the log", StalledLogScenarios.POWER_LOSS,
+                        "which its log has not synced",
+                        Wiring.REAL.withStorages(Wiring.PerNode.each(EagerStorage::new))),
+
                 new PlantedBug("snapshot installed without its position",
                         StorageScenarios.SNAPSHOT_AFTER_LARGE_WRITE,
                         "to a snapshot of|tables as of",
