@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /// On which disks a write must be before the caller gets the response.
 public enum Ack {
-    /// The leader's disk. The response is [Outcome.Accepted]: the write may still be lost, and its result is unknown. Only
-    /// for [unconditional][Command#isUnconditional] writes.
+    /// The leader's disk, or those of a majority if they are faster. The response is
+    /// [Outcome.Accepted]: the write may still be lost, and its result is unknown. Only for
+    /// [unconditional][Command#isUnconditional] writes.
     LEADER,
     /// The disks of a majority of voters. The write survives the loss of any minority of them.
     QUORUM,

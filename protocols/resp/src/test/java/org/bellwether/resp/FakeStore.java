@@ -80,6 +80,9 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     boolean leads = true;
     @Nullable
     Outcome outcome;
+    /// The revision that this node's disk has; null for the applied one.
+    @Nullable
+    Revision syncedHere;
     /// The revision that this node has applied; null for the latest.
     @Nullable
     Revision appliedHere;
@@ -349,6 +352,11 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
 
     private @Nullable Member leader() {
         return hasLeader ? member(leads ? 1 : 2) : null;
+    }
+
+    @Override
+    public Revision syncedRevision() {
+        return syncedHere == null ? node().revision() : syncedHere;
     }
 
     @Override

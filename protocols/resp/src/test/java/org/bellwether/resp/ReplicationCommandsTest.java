@@ -134,6 +134,17 @@ class ReplicationCommandsTest extends CommandFixture {
         expect("-ERR timeout is not an integer or out of range", "WAIT 1 x");
     }
 
+    @Test
+    void waitaofCountsThisNodeOnlyWhenItHasSynced() throws Exception {
+        node.store(it -> it.syncedHere = it.node().revision());
+        node.store(it -> it.replicasApplied = 100);
+        client.say("SET a 1");
+        expect(List.of(0L, 2L), "WAITAOF 1 2 20");
+        client.line("WAITAOF 1 2 0");
+        node.store(it -> it.syncedHere = null);
+        assertEquals(List.of(1L, 2L), client.read());
+    }
+
     /// Without earlier writes, `WAIT` counts the replicas that are online and have caught up.
     @Test
     void waitIgnoresDeadReplicas() throws Exception {

@@ -54,6 +54,8 @@ class BroadcastTest {
             var old = cluster.leader();
             var behind = cluster.replica();
             var held = behind.holdDisk();
+            // A membership waits for the disk, and so do all entries after it.
+            old.store.write(new Command.SetVoters(5), TIMEOUT).join().orThrow();
             var next = cluster.nodes().stream().filter(each -> each != old && each != behind)
                     .findFirst().orElseThrow();
             assertInstanceOf(Outcome.Applied.class,

@@ -115,6 +115,13 @@ class LeadershipTransferTest {
         }
     }
 
+    private static void dropAcks(LocalCluster.RunningNode of, long throughTerm) {
+        of.transport.sendFilter = message -> message instanceof PeerMessage.Consensus(
+                Message.AppendAck ack) && ack.term() <= throughTerm
+                        ? Optional.empty()
+                        : Optional.of(message);
+    }
+
     /// The new leader has the entry and commits it.
     @Test
     void writeAppendedBeforeATransferGetsItsOutcome() throws Exception {
@@ -122,7 +129,9 @@ class LeadershipTransferTest {
             cluster.awaitReady();
             var old = cluster.leader();
             var next = cluster.replica();
-            // A node applies only entries that are on its own disk.
+            // No leader has a majority for the entry until the old one has synced it.
+            for (var other : cluster.nodes())
+                if (other != old && other != next) dropAcks(other, Long.MAX_VALUE);
             var held = old.holdDisk();
             long before = old.lastIndex();
             var write = old.store.write(new Command.Put(KEY, Bytes.utf8("v")), TIMEOUT);
@@ -145,7 +154,7 @@ class LeadershipTransferTest {
         }
     }
 
-    /// The old leader cannot answer while its disk hangs, so the outcome comes from the receipt.
+    /// The old leader has no majority for the entry, so the outcome comes from the receipt.
     @Test
     void writeForwardedBeforeATransferGetsItsOutcome() throws Exception {
         var patient = new ClusterConfig(Duration.ofMillis(10), Duration.ofMillis(50),
@@ -157,6 +166,7 @@ class LeadershipTransferTest {
             var next = cluster.replica();
             var replica = cluster.nodes().stream().filter(each -> each != old && each != next)
                     .findFirst().orElseThrow();
+            dropAcks(replica, old.view().term());
             var held = old.holdDisk();
             long before = old.lastIndex();
             var write = replica.store.write(new Command.Put(KEY, Bytes.utf8("v")), TIMEOUT);

@@ -140,7 +140,7 @@ final class Checkpointer {
     }
 
     private void compactLog(Raft raft) {
-        long applied = Math.min(storage.appliedIndex(), raft.appliedIndex());
+        long applied = Math.min(storage.appliedIndex(), raft.appliedAndSyncedIndex());
         long through = Math.min(storage.durableIndex(), applied);
         // A full disk keeps only what this node needs, because it could accept no writes otherwise.
         boolean full = logWriter.isFull();

@@ -1,0 +1,122 @@
+package org.bellwether.node;
+
+import static org.bellwether.node.LocalCluster.TIMEOUT;
+import static org.bellwether.node.LocalCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.PeerReport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node whose log hangs serves its clients, and claims nothing about its own disk.
+@Timeout(120)
+class StalledLogTest {
+    private static final Bytes KEY = Bytes.utf8("k");
+    private static final Command PUT = new Command.Put(KEY, KEY);
+
+    private LocalCluster cluster;
+    private CountDownLatch stall = new CountDownLatch(0);
+    private Revision onAllDisks;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        cluster = new LocalCluster(folder, 3);
+        cluster.awaitReady();
+        onAllDisks = applied(cluster.leader().store.write(PUT, Ack.ALL, TIMEOUT)).at();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        stall.countDown();
+        cluster.close();
+    }
+
+    private static Outcome.Applied applied(CompletableFuture<Outcome> outcome) {
+        return assertInstanceOf(Outcome.Applied.class, outcome.join());
+    }
+
+    private static <T> T ask(RunningNode at, Function<Node, T> question) {
+        return CompletableFuture.supplyAsync(() -> question.apply(at.node), at.loop).join();
+    }
+
+    private static Revision writeAndRead(RunningNode at) {
+        var written = applied(at.store.write(PUT, TIMEOUT)).at();
+        assertEquals(written,
+                applied(at.store.read(new Read.Get(KEY), Consistency.LINEARIZABLE, TIMEOUT)).at());
+        return written;
+    }
+
+    @Test
+    void leaderAnswers_butWaitsForItsDiskWhereThatIsAskedFor() {
+        var leader = cluster.leader();
+        stall = leader.holdDisk();
+        var onAllVoters = leader.store.write(PUT, Ack.ALL, TIMEOUT);
+        var written = writeAndRead(leader);
+        long index = leader.view().appliedIndex();
+        var synced = new CompletableFuture<Revision>();
+        var entries = new CompletableFuture<List<Entry>>();
+        leader.loop.execute(() -> {
+            var store = leader.node.store();
+            store.awaitSynced(() -> synced.complete(store.syncedRevision()));
+            store.committedLog().read(index, entries::complete);
+        });
+        assertEquals(onAllDisks, ask(leader, node -> node.store().syncedRevision()));
+        assertFalse(synced.isDone() || onAllVoters.isDone());
+
+        stall.countDown();
+        assertEquals(written, synced.join());
+        assertEquals(index, entries.join().getFirst().index());
+        assertTrue(((Result.Replicated) applied(onAllVoters).result()).everywhere());
+    }
+
+    @Test
+    void replicaAnswers_butReportsOnlyWhatItHasSynced() {
+        var leader = cluster.leader();
+        var replica = cluster.replica();
+        Function<Node, PeerReport> report = node -> Objects
+                .requireNonNull(node.raft().report(replica.self.id()));
+        stall = replica.holdDisk();
+        writeAndRead(replica);
+        long index = replica.view().appliedIndex();
+        long round = ask(leader, node -> node.raft().round());
+        await("a later heartbeat", () -> ask(leader, report).echoedRound() > round);
+        assertTrue(ask(leader, report).appliedIndex() < index);
+        stall.countDown();
+        await("the report of the sync", () -> ask(leader, report).appliedIndex() >= index);
+    }
+
+    @Test
+    void formerLeaderAnswersInATermThatItHasNotSynced() {
+        var former = cluster.leader();
+        stall = former.holdDisk();
+        writeAndRead(former);
+        var handedOver = new CompletableFuture<Boolean>();
+        former.loop.execute(() -> former.node.transfer(null, TIMEOUT, handedOver::complete));
+        assertTrue(handedOver.join());
+        for (int i = 0; i < 100; i++)
+            writeAndRead(former);
+        assertEquals(onAllDisks, ask(former, node -> node.store().syncedRevision()));
+    }
+}
