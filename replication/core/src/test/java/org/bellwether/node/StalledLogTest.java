@@ -22,8 +22,10 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.state.MachineUpgradeTest;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.PeerReport;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +107,25 @@ class StalledLogTest {
         assertTrue(ask(leader, report).appliedIndex() < index);
         stall.countDown();
         await("the report of the sync", () -> ask(leader, report).appliedIndex() >= index);
+    }
+
+    @Test
+    void newRulesWaitForTheSync() throws Exception {
+        int next = RulesVersion.NEWEST + 1;
+        cluster.machineVersion = next;
+        for (var node : List.copyOf(cluster.nodes()))
+            MachineUpgradeTest.restart(cluster, node);
+        var leader = cluster.leader();
+        var replica = cluster.replica();
+        applied(leader.store.write(PUT, Ack.ALL, TIMEOUT));
+        stall = replica.holdDisk();
+        await("the upgrade", () -> leader.store.write(new Command.Upgrade(), TIMEOUT)
+                .join() instanceof Outcome.Applied);
+        long index = leader.view().appliedIndex();
+        await("its delivery", () -> ask(replica, node -> node.raft().hasDelivered(index)));
+        assertEquals(RulesVersion.NEWEST, replica.metadata().version());
+        stall.countDown();
+        MachineUpgradeTest.awaitVersion(cluster, next);
     }
 
     @Test

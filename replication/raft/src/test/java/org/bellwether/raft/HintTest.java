@@ -107,7 +107,7 @@ class HintTest {
         next.propose("b");
         cores.run(20);
         assertEquals(next.raft().last().index(), next.raft().commitIndex());
-        assertEquals(2, leader.applied.size());
+        assertEquals(2, leader.raft().syncedIndex());
         leader.diskWaits = false;
         leader.sync();
         cores.run(20);

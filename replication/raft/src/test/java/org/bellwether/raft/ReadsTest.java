@@ -164,11 +164,11 @@ class ReadsTest {
         var leader = leader();
         var replica = cores.n(3);
         replica.diskWaits = true;
-        leader.propose("a");
+        leader.handle(new Event.Reconfigure(leader.raft().membership()));
         cores.settle();
         long read = replica.read();
         cores.settle();
-        assertFalse(replica.mayServe(read), "the entry is committed but not synced here");
+        assertFalse(replica.mayServe(read), "the membership is committed but not synced here");
         replica.sync();
         cores.settle();
         assertTrue(replica.mayServe(read));
