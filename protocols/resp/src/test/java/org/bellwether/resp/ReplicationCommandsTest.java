@@ -141,7 +141,7 @@ class ReplicationCommandsTest extends CommandFixture {
         client.say("SET a 1");
         expect(List.of(0L, 2L), "WAITAOF 1 2 20");
         client.line("WAITAOF 1 2 0");
-        node.store(it -> it.syncedHere = null);
+        node.store(it -> it.syncedHere = it.node().revision());
         assertEquals(List.of(1L, 2L), client.read());
     }
 
