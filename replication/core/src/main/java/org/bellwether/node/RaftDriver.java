@@ -211,8 +211,8 @@ final class RaftDriver implements LogWriter.Owner {
     }
 
     /// Handles a Raft message, with back-pressure: a follower that is behind postpones appends.
-    /// That slows the leader down, because it sends only a few appends ahead of their
-    /// acknowledgements. An append for which there is no room is dropped, and the leader sends it
+    /// That slows the leader down, because it sends only a few appends beyond the end of the
+    /// follower's log. An append for which there is no room is dropped, and the leader sends it
     /// again.
     void received(NodeId from, Message message) {
         boolean hasEntries = message instanceof Message.Append append

@@ -18,6 +18,8 @@ final class Follower implements Role {
     private @Nullable NodeId transferTarget;
     private int electionTicksLeft;
     private int silentTicks;
+    /// An announcement of the commit index overtakes the appends that this node has postponed.
+    private long announcedCommit;
 
     /// One request for a read index is under way at a time; reads that arrive meanwhile share the
     /// next one.
@@ -116,6 +118,7 @@ final class Follower implements Role {
             }
             case Message.Committed committed -> {
                 leaderHeard(from);
+                announcedCommit = Math.max(announcedCommit, committed.through().index());
                 if (core.log.holds(committed.through())) {
                     core.commitThrough(committed.through().index());
                 }
@@ -172,7 +175,8 @@ final class Follower implements Role {
             core.appendToLog(entry);
         }
         core.matchesLeaderThrough(append.last().index());
-        core.commitThrough(Math.min(append.commitIndex(), append.last().index()));
+        long committed = Math.max(append.commitIndex(), announcedCommit);
+        core.commitThrough(Math.min(committed, append.last().index()));
         core.out.sendWhenSynced(from, new Message.AppendAck(core.term(), append.last()));
     }
 

@@ -58,7 +58,8 @@ final class HeartbeatRounds {
 
     void send(Progress follower) {
         core.out.send(follower.peer, new Message.Heartbeat(core.term(), latest,
-                Math.min(core.commitIndex(), follower.match)));
+                Math.min(core.commitIndex(), follower.received)));
+        follower.window.heartbeatSent();
     }
 
     /// Called when the membership or a link has changed.

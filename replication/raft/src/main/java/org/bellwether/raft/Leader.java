@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.NodeId;
+import org.bellwether.raft.SendWindow.SentAppend;
 import org.jspecify.annotations.Nullable;
 
 /// Appends entries to the log and replicates them to all other nodes (Raft §5.3, §5.4). It steps
@@ -39,7 +40,7 @@ final class Leader implements Role {
         rounds.chooseVotersAgain();
         long next = core.log.last().index() + 1;
         for (var peer : peers)
-            followers.computeIfAbsent(peer, _ -> new Progress(peer, next));
+            followers.computeIfAbsent(peer, _ -> new Progress(peer, next, core.config));
     }
 
     @Override
@@ -102,8 +103,7 @@ final class Leader implements Role {
     }
 
     private void replicate(Progress follower) {
-        while (follower.next <= core.log.last().index()
-                && follower.maySend(core.config.appendsInFlightMax())) {
+        while (follower.next <= core.log.last().index() && follower.maySend()) {
             if (follower.next <= core.log.base().index()) {
                 offerSnapshot(follower);
                 return;
@@ -122,14 +122,14 @@ final class Leader implements Role {
     private void offerSnapshot(Progress follower) {
         follower.probeFrom(follower.match + 1);
         core.out.send(follower.peer, new Message.SnapshotOffer(core.term(), core.log.base()));
-        follower.sent(core.log.base().index(), false);
+        follower.sent(new SentAppend(core.log.base().index(), 0));
     }
 
     /// A probe is sent even if it has no entries: it asks up to where the logs are equal.
     private void probe(Progress follower) {
         if (follower.next <= core.log.last().index()) {
             replicate(follower);
-        } else if (follower.maySend(core.config.appendsInFlightMax())) {
+        } else if (follower.maySend()) {
             send(follower, List.of());
         }
     }
@@ -138,11 +138,13 @@ final class Leader implements Role {
         var append = new Message.Append(core.term(), core.log.positionAt(follower.next - 1),
                 entries, core.commitIndex());
         core.out.send(follower.peer, append);
+        long bytes = 0;
         for (var entry : entries)
-            follower.bytesSent += entry.bytes();
+            bytes += entry.bytes();
         follower.commitSent = Math.max(follower.commitSent,
                 Math.min(core.commitIndex(), append.last().index()));
-        follower.sent(append.last().index(), !entries.isEmpty());
+        follower.sent(new SentAppend(append.last().index(), bytes));
+        if (follower.window.needsHeartbeat()) rounds.send(follower);
     }
 
     void fetched(NodeId peer, List<Entry> entries) {
@@ -152,7 +154,7 @@ final class Leader implements Role {
         // The log or the follower's next index may have changed while the entries were read.
         boolean fits = !entries.isEmpty() && entries.getFirst().index() == follower.next
                 && core.log.holds(entries.getLast().position());
-        if (fits && follower.maySend(core.config.appendsInFlightMax())) send(follower, entries);
+        if (fits && follower.maySend()) send(follower, entries);
         replicate(follower);
     }
 
@@ -196,7 +198,7 @@ final class Leader implements Role {
     void announceCommit(long index) {
         for (var follower : followers.values()) {
             if (!lacksCommitIndex(index, follower)) continue;
-            follower.commitSent = Math.min(core.commitIndex(), follower.match);
+            follower.commitSent = Math.min(core.commitIndex(), follower.next - 1);
             core.out.send(follower.peer, new Message.Committed(core.term(),
                     core.log.positionAt(follower.commitSent)));
         }
@@ -211,7 +213,7 @@ final class Leader implements Role {
     /// If the log does not hold the follower's position any longer, the follower gets a snapshot
     /// instead.
     private boolean lacksCommitIndex(long committed, Progress follower) {
-        long through = Math.min(committed, follower.match);
+        long through = Math.min(committed, follower.next - 1);
         return follower.streaming && through > follower.commitSent
                 && through >= core.log.base().index();
     }
@@ -238,15 +240,7 @@ final class Leader implements Role {
         switch (message) {
             case Message.AppendAck ack -> acknowledged(follower, ack);
             case Message.AppendReject reject -> rejected(follower, reject);
-            case Message.HeartbeatReply reply -> {
-                follower.heartbeatAnswered(reply);
-                if (follower.detectsLoss(reply)) follower.probeFrom(follower.match + 1);
-                if (follower.mayRepeatProbe()) {
-                    follower.waiting = false;
-                    probe(follower);
-                }
-                rounds.confirm();
-            }
+            case Message.HeartbeatReply reply -> heartbeatAnswered(follower, reply);
             case Message.ReadRequest request -> {
                 if (core.commitIndex() < termStart) {
                     core.out.send(from, new Message.ReadReply(core.term(), request.ticket(), null));
@@ -264,6 +258,27 @@ final class Leader implements Role {
             }
             case Message.VoteRequest _ -> throw new IllegalStateException("handled in every role");
         }
+    }
+
+    private void heartbeatAnswered(Progress follower, Message.HeartbeatReply reply) {
+        follower.heartbeatAnswered(reply);
+        boolean logsMatch = core.log.holds(reply.last());
+        if (logsMatch) follower.receivedThrough(reply.last().index());
+        var loss = follower.detectLoss(reply);
+        if (loss == Progress.Loss.ACKNOWLEDGEMENT && logsMatch) {
+            // An empty append asks for the acknowledgement again, and the stream continues.
+            core.out.send(follower.peer,
+                    new Message.Append(core.term(), reply.last(), List.of(), core.commitIndex()));
+        } else if (loss != Progress.Loss.NONE) {
+            follower.resumeProbing();
+        }
+        if (follower.mayRepeatProbe()) {
+            follower.waiting = false;
+            probe(follower);
+        } else {
+            replicate(follower);
+        }
+        rounds.confirm();
     }
 
     private void acknowledged(Progress follower, Message.AppendAck ack) {

@@ -65,7 +65,7 @@ public sealed interface Message {
     /// and it answers with [AppendAck].
     record SnapshotOffer(long term, Position base) implements Message {}
 
-    /// Sent at every heartbeat interval and for every read round.
+    /// Sent at every heartbeat interval, for every read round, and when many appends are in flight.
     ///
     /// @param round rises, and is never reused within a term: a reply proves that the leader still
     ///     led when the round *started* (Raft §8, thesis §6.4)
@@ -76,7 +76,7 @@ public sealed interface Message {
     }
 
     /// @param last         the last position of the sender's log, synced or not: shows the leader
-    ///     that appends were lost
+    ///     which appends have arrived
     /// @param appliedIndex the last entry that was delivered for applying, for the status of the
     ///     node
     record HeartbeatReply(long term, long round, Position last,

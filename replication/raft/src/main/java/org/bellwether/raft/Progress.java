@@ -1,8 +1,7 @@
 package org.bellwether.raft;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.bellwether.api.NodeId;
+import org.bellwether.raft.SendWindow.SentAppend;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's knowledge about one follower's log (`nextIndex` and `matchIndex` of Raft, figure 2,
@@ -11,12 +10,21 @@ import org.jspecify.annotations.Nullable;
 /// The leader *probes* with one append at a time until it finds an entry that both logs hold. Then
 /// it *streams*: it sends appends ahead, up to a limit, without waiting for replies. After a
 /// rejection, a lost append or a closed link it probes again, from the last entry that the follower
-/// has acknowledged.
+/// has received.
+///
+/// An acknowledgement waits for the follower's disk, but a heartbeat reply does not. So the replies
+/// keep the stream going while that disk is slow. Only acknowledgements count for a commit.
 final class Progress {
+    /// After so many heartbeats without progress, the leader asks for an acknowledgement again.
+    private static final int STALLED_HEARTBEATS_MAX = 2;
+
     final NodeId peer;
+    final SendWindow window;
 
     /// The last entry that the follower has acknowledged.
     long match;
+    /// The last entry that the follower is known to hold, synced or not. A crash may lose it.
+    long received;
     /// The next index to send.
     long next;
     boolean streaming;
@@ -26,9 +34,8 @@ final class Progress {
     private boolean probeIsOld;
     /// Entries are being read from the log on disk.
     boolean fetching;
-
-    /// Last index of each unacknowledged append.
-    private final Deque<Long> inFlight = new ArrayDeque<>();
+    /// The probe that begins at `next`; null if none was sent.
+    private @Nullable SentAppend probe;
 
     /// Ticks since the last message of the current term.
     int silentTicks;
@@ -42,32 +49,39 @@ final class Progress {
     /// The highest commit index that the follower was sent.
     long commitSent;
 
-    /// The state at the last timed heartbeat, for [#detectsLoss].
+    /// The state at the last timed heartbeat, for [#detectLoss].
     private long nextAtHeartbeat;
     private long matchAtHeartbeat;
     private long heartbeatRound;
     private int stalledHeartbeats;
     private boolean awaitsHeartbeatReply;
 
-    Progress(NodeId peer, long next) {
+    Progress(NodeId peer, long next, RaftConfig config) {
         this.peer = peer;
+        this.window = new SendWindow(config);
         this.next = next;
         this.nextAtHeartbeat = next;
     }
 
-    boolean maySend(int appendsInFlightMax) {
+    boolean maySend() {
         if (fetching) return false;
-        return streaming ? inFlight.size() < appendsInFlightMax : !waiting;
+        return streaming ? window.hasRoom() : !waiting;
     }
 
-    void sent(long lastIndex, boolean hasEntries) {
+    void sent(SentAppend append) {
+        bytesSent += append.entryBytes();
         if (streaming) {
-            if (hasEntries) inFlight.addLast(lastIndex);
-            next = lastIndex + 1;
+            advancePast(append);
         } else {
+            probe = append;
             waiting = true;
             probeIsOld = false;
         }
+    }
+
+    private void advancePast(SentAppend append) {
+        if (append.lastIndex() >= next) window.add(append);
+        next = append.lastIndex() + 1;
     }
 
     /// A probe is repeated only after a timed heartbeat. Replies to read rounds may arrive by the
@@ -77,12 +91,31 @@ final class Progress {
     }
 
     void acknowledged(long index) {
+        if (index > match) stalledHeartbeats = 0;
         match = Math.max(match, index);
         next = Math.max(next, match + 1);
+        received = Math.max(received, match);
+        window.acknowledgedThrough(match);
+        startStreaming();
+    }
+
+    /// The follower's log equals the leader's up to this index, but may not be synced.
+    void receivedThrough(long index) {
+        if (probe != null && index >= probe.lastIndex() && window.hasRoom()) {
+            advancePast(probe);
+            // A new leader waits for this acknowledgement, so it asks again without delay.
+            stalledHeartbeats = STALLED_HEARTBEATS_MAX;
+            startStreaming();
+        }
+        if (!streaming) return;
+        received = Math.max(received, Math.min(index, next - 1));
+        window.receivedThrough(received);
+    }
+
+    private void startStreaming() {
         streaming = true;
         waiting = false;
-        while (!inFlight.isEmpty() && inFlight.peekFirst() <= match)
-            inFlight.removeFirst();
+        probe = null;
     }
 
     /// The follower lacks entries that it had acknowledged: it was started from an older copy of
@@ -99,22 +132,20 @@ final class Progress {
         next = Math.max(from, match + 1);
         streaming = false;
         waiting = false;
-        inFlight.clear();
+        probe = null;
+        received = Math.min(received, next - 1);
+        window.rewindTo(next);
     }
 
-    /// Messages under way may be lost, so the leader probes again: from the last acknowledged
-    /// entry, or, if there is none yet, from the last guess. A new leader knows no acknowledged
+    /// Messages under way may be lost, so the leader probes again: from the last received
+    /// entry, or, if there is none yet, from the last guess. A new leader knows no received
     /// entry, and the first entry of the log would be the worst guess.
     void resumeProbing() {
         if (streaming) {
-            probeFrom(match + 1);
+            probeFrom(received + 1);
         } else {
             waiting = false;
         }
-    }
-
-    boolean hasInFlight() {
-        return !inFlight.isEmpty();
     }
 
     void tick() {
@@ -133,28 +164,35 @@ final class Progress {
         appliedIndex = reply.appliedIndex();
     }
 
-    /// Called for timed heartbeats only, not for read rounds. Records the state for [#detectsLoss],
+    /// Called for timed heartbeats only, not for read rounds. Records the state for [#detectLoss],
     /// unless the last record still waits for its reply: a round trip may take longer than the
     /// heartbeat interval.
     void heartbeatSent(long round) {
         probeIsOld = waiting;
         if (awaitsHeartbeatReply && streaming) return;
-        stalledHeartbeats = hasInFlight() && match == matchAtHeartbeat ? stalledHeartbeats + 1 : 0;
+        boolean isStalled = streaming && match < next - 1 && match == matchAtHeartbeat;
+        stalledHeartbeats = isStalled ? stalledHeartbeats + 1 : 0;
         heartbeatRound = round;
         nextAtHeartbeat = next;
         matchAtHeartbeat = match;
         awaitsHeartbeatReply = true;
     }
 
-    /// Whether the reply to the recorded heartbeat, or to a later one, shows that an append was
-    /// lost, or suggests that an acknowledgement was lost. A link keeps the order of messages, so
-    /// every append that was sent before the heartbeat has arrived before it. A false alarm costs
-    /// one repeated append.
-    boolean detectsLoss(Message.HeartbeatReply reply) {
-        if (!awaitsHeartbeatReply || reply.round() < heartbeatRound) return false;
+    enum Loss {
+        NONE, APPEND,
+        /// It may also be waiting for the follower's disk.
+        ACKNOWLEDGEMENT
+    }
+
+    /// Returns what seems lost, given the reply to the recorded heartbeat or to a later one. A link
+    /// keeps the order of messages, so every append that was sent before the heartbeat has arrived
+    /// before it. A false alarm costs one repeated append.
+    Loss detectLoss(Message.HeartbeatReply reply) {
+        if (!awaitsHeartbeatReply || reply.round() < heartbeatRound) return Loss.NONE;
         awaitsHeartbeatReply = false;
-        if (!streaming) return false;
-        boolean appendLost = reply.last().index() < nextAtHeartbeat - 1;
-        return appendLost || stalledHeartbeats >= 2;
+        if (!streaming) return Loss.NONE;
+        if (reply.last().index() < nextAtHeartbeat - 1) return Loss.APPEND;
+        if (stalledHeartbeats < STALLED_HEARTBEATS_MAX || match == next - 1) return Loss.NONE;
+        return received > match ? Loss.ACKNOWLEDGEMENT : Loss.APPEND;
     }
 }

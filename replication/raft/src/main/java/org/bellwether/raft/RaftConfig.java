@@ -13,7 +13,7 @@ package org.bellwether.raft;
 /// @param windowBytesMax     committed entries that stay in memory, and so the limit for those that
 ///     are delivered before their sync
 /// @param appendBytesMax     entries in one append, which always has at least one
-/// @param appendsInFlightMax unanswered appends per follower
+/// @param appendsInFlightMax appends that a follower is not known to have received
 public record RaftConfig(int heartbeatTicks, int electionTicksMin, int hintTicksMax,
         int uncommittedBytesMax, int windowBytesMax, int appendBytesMax, int appendsInFlightMax) {
     public RaftConfig {

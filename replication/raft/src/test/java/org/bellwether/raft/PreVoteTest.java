@@ -171,7 +171,7 @@ class PreVoteTest {
     /// A dead node must not look alive after an overflow.
     @Test
     void silentTicksDoNotOverflow() {
-        var progress = new Progress(Cores.id(2), 2);
+        var progress = new Progress(Cores.id(2), 2, Cores.CONFIG);
         progress.silentTicks = Integer.MAX_VALUE;
         progress.tick();
         assertEquals(Integer.MAX_VALUE, progress.silentTicks);
