@@ -118,7 +118,8 @@ final class SnapshotFetch {
 
     /// @param transfers number of the last transfer; numbers must never repeat, not even after a
     ///                  restart
-    SnapshotFetch(SnapshotStorage storage, Loop loop, BackgroundThread background, TableFlusher flusher,
+    SnapshotFetch(SnapshotStorage storage, Loop loop, BackgroundThread background,
+            TableFlusher flusher,
             NodeContext context,
             Owner owner,
             long transfers) {

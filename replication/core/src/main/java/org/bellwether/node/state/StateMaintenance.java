@@ -93,7 +93,8 @@ public final class StateMaintenance {
         this.statistics = new NodeStatistics(machine, context, census, this::keyView, background,
                 loop);
         this.flusher = new TableFlusher(storage, background, loop, context);
-        this.fetch = new SnapshotFetch(storage, loop, background, flusher, context, new FetchOwner(),
+        this.fetch = new SnapshotFetch(storage, loop, background, flusher, context,
+                new FetchOwner(),
                 platform.firstRequestId());
         this.divergence = new Divergence(settings, loop, state, repair, background, context, events,
                 fetch,

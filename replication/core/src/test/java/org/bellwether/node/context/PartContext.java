@@ -56,7 +56,7 @@ public class PartContext implements NodeContext {
     }
 
     @Override
-    public final boolean logHasRoomFor(long recordBytes) {
+    public boolean logHasRoomFor(long recordBytes) {
         return true;
     }
 

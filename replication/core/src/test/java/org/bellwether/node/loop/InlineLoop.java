@@ -3,7 +3,7 @@ package org.bellwether.node.loop;
 import java.time.Duration;
 
 /// Runs each task at once. The test sets the clock, and must not cause delayed tasks.
-public final class InlineLoop implements Loop {
+public class InlineLoop implements Loop {
     public long nanos;
 
     @Override

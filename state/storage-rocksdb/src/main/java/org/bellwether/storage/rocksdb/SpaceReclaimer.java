@@ -46,7 +46,8 @@ final class SpaceReclaimer {
     private @Nullable DuePass due;
 
     /// A pass that waits until the log has synced its deletes, since RocksDB gets them no earlier.
-    private record DuePass(CommitMetadata after, long sinceNanos, boolean merges, boolean retries) {}
+    private record DuePass(CommitMetadata after, long sinceNanos, boolean merges,
+            boolean retries) {}
 
     SpaceReclaimer(Database database, CompactionPace pace, RocksConfig config, SyncedLog log) {
         this.log = log;
