@@ -80,7 +80,8 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     NodeStore(NodeContext context, Deadlines deadlines, LocalState state, Writes writes,
             LargeValueWrites largeValues, ManyPartWrites manyParts, GracefulShutdown shutdown,
             Reads reads, Waits waits, Broadcast broadcast,
-            StateMaintenance maintenance, NodeViews views, WriteDelays delays, UnsyncedEntries unsynced) {
+            StateMaintenance maintenance, NodeViews views, WriteDelays delays,
+            UnsyncedEntries unsynced) {
         this.context = context;
         this.limits = deadlines.limits();
         this.deadlines = deadlines;

@@ -116,8 +116,8 @@ class LeadershipTransferTest {
     }
 
     private static void dropAcks(LocalCluster.RunningNode of, long throughTerm) {
-        of.transport.sendFilter = message -> message instanceof PeerMessage.Consensus(
-                Message.AppendAck ack) && ack.term() <= throughTerm
+        of.transport.sendFilter = message -> message instanceof PeerMessage.Consensus(Message.AppendAck ack)
+                && ack.term() <= throughTerm
                         ? Optional.empty()
                         : Optional.of(message);
     }

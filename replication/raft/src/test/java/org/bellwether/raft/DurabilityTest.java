@@ -224,7 +224,8 @@ class DurabilityTest {
         assertEquals(new Position(2, 3), follower.raft().last());
         assertEquals(3, follower.raft().commitIndex());
         follower.syncGroups(1);
-        assertEquals(1, follower.raft().appliedAndSyncedIndex(), "a crash now may leave 3.2 at the end");
+        assertEquals(1, follower.raft().appliedAndSyncedIndex(),
+                "a crash now may leave 3.2 at the end");
         follower.syncGroups(1);
         assertEquals(1, follower.raft().appliedAndSyncedIndex());
         follower.sync();
