@@ -50,7 +50,7 @@ class RandomCoresTest {
         var one = run(7, Core.Maker.HONEST);
         var other = run(7, Core.Maker.HONEST);
         assertEquals(one.cores.rules.committed(), other.cores.rules.committed());
-        assertEquals(one.cores.n(1).raft().term(), other.cores.n(1).raft().term());
+        assertEquals(one.cores.n(1).keptBallot, other.cores.n(1).keptBallot);
     }
 
     private static Run run(long seed, Core.Maker maker) {
