@@ -82,6 +82,30 @@ public final class BuggyRaft {
         };
     }
 
+    /// A leader counts a learner's request for a read index like that of a voter.
+    public static Raft countsLearnersRequest(NodeId self, RaftConfig config, RandomSource random,
+            Recovered recovered) {
+        return new Standard(self, config, random, recovered) {
+            @Override
+            boolean isMajorityWith(NodeId peer) {
+                return electorate().majority() <= 2;
+            }
+        };
+    }
+
+    /// A leader counts the entries that a follower has received as acknowledged.
+    public static Raft countsReceivedEntries(NodeId self, RaftConfig config, RandomSource random,
+            Recovered recovered) {
+        return new Standard(self, config, random, recovered) {
+            @Override
+            void received(NodeId from, Message message) {
+                super.received(from, message);
+                if (message instanceof Message.HeartbeatReply reply && log.holds(reply.last()))
+                    super.received(from, new Message.AppendAck(reply.term(), reply.last()));
+            }
+        };
+    }
+
     /// A leader changes the membership before the last change is committed.
     public static Raft changesMembershipTooEarly(NodeId self, RaftConfig config,
             RandomSource random,

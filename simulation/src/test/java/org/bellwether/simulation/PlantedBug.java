@@ -54,6 +54,15 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         "none of them committed|while that at .* was not committed",
                         withRaft(BuggyRaft::changesMembershipTooEarly)),
 
+                new PlantedBug("learner's request counted",
+                        ReplicaScenarios.LEARNER_WITH_OLD_LEADER,
+                        "is not linearizable|went back in time|acknowledged before were",
+                        withRaft(BuggyRaft::countsLearnersRequest)),
+
+                new PlantedBug("received entries counted for commit",
+                        ReplicaScenarios.STALLED_FOLLOWERS, "for committed; it is synced on",
+                        withRaft(BuggyRaft::countsReceivedEntries)),
+
                 new PlantedBug("learner campaigns", ReplicationScenarios.LEARNERS_AHEAD,
                         "is no voter in its own membership",
                         withRaft(BuggyRaft::campaignsAsLearner)),

@@ -241,13 +241,7 @@ final class Leader implements Role {
             case Message.AppendAck ack -> acknowledged(follower, ack);
             case Message.AppendReject reject -> rejected(follower, reject);
             case Message.HeartbeatReply reply -> heartbeatAnswered(follower, reply);
-            case Message.ReadRequest request -> {
-                if (core.commitIndex() < termStart) {
-                    core.out.send(from, new Message.ReadReply(core.term(), request.ticket(), null));
-                } else {
-                    rounds.add(from, request.ticket());
-                }
-            }
+            case Message.ReadRequest request -> readRequested(from, request);
             case Message.Append _, Message.Heartbeat _, Message.Committed _, Message.TimeoutNow _, Message.SnapshotOffer _ ->
                 throw new IllegalStateException(
                         "another leader in term " + core.term() + ": " + from);
@@ -374,6 +368,21 @@ final class Leader implements Role {
     @Override
     public void readArrived() {
         if (core.commitIndex() >= termStart) rounds.addOwnReads();
+    }
+
+    /// A request of this term shows that the replica had not voted in a later term when its reads
+    /// had arrived, and neither has this leader. If the two are a majority, no later leader existed
+    /// then, so these reads need no round. The replica's ballot need not be synced, because its
+    /// term is never older than a vote that it has sent.
+    private void readRequested(NodeId replica, Message.ReadRequest request) {
+        if (core.commitIndex() < termStart) {
+            core.out.send(replica, new Message.ReadReply(core.term(), request.ticket(), null));
+        } else if (request.term() == core.term() && core.isMajorityWith(replica)) {
+            core.out.send(replica,
+                    new Message.ReadReply(core.term(), request.ticket(), core.commitIndex()));
+        } else {
+            rounds.add(replica, request.ticket());
+        }
     }
 
     long round() {

@@ -92,7 +92,7 @@ public sealed interface Message {
     ///     to any copy counts
     record ReadRequest(long term, long ticket) implements Message {}
 
-    /// @param index the leader's commit index, confirmed by a round that started after the request
-    ///     arrived; null if this node cannot tell because it does not lead
+    /// @param index the leader's commit index, confirmed by a majority after the request was
+    ///     sent; null if this node cannot tell because it does not lead
     record ReadReply(long term, long ticket, @Nullable Long index) implements Reply {}
 }

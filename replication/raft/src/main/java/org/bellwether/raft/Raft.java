@@ -406,6 +406,10 @@ public class Raft {
         return id.equals(self) ? syncedIndex : leader.matchOf(id);
     }
 
+    boolean isMajorityWith(NodeId peer) {
+        return electorate.isMajority(id -> id.equals(self) || id.equals(peer));
+    }
+
     Role role() {
         return role;
     }
