@@ -269,7 +269,7 @@ final class RaftDriver implements LogWriter.Owner {
         // Dropping appends is safe, because the leader sends them again.
         if (context.memory().freeBytes() < 0) postponed.clear();
         processPostponed();
-        if (!strain.skipsTick(raft)) handle(new Event.Tick());
+        handle(strain.skipsTick(raft) ? new Event.PauseExpected() : new Event.Tick());
     }
 
     @Override

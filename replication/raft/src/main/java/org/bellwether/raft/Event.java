@@ -9,6 +9,9 @@ public sealed interface Event {
     /// One tick of time has passed. The core has no other clock.
     record Tick() implements Event {}
 
+    /// The leader may pause soon, so its silence must not cause an early election.
+    record PauseExpected() implements Event {}
+
     record Received(NodeId from, Message message) implements Event {}
 
     /// Appends these payloads, one entry each. Only for a leader that [accepts

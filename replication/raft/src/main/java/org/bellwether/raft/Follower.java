@@ -8,14 +8,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A follower has one election timer; a voter campaigns when it ends. A message from the leader
 /// resets the timer to a random election timeout. A hint that there is no leader shortens it to a
-/// few ticks: the link from the leader closed (most likely its process died), or this node is
-/// connected to a majority and knows no leader. A hint that another node is about to lead makes it
-/// a little longer.
+/// few ticks: the link from the leader closed (most likely its process died), a punctual leader has
+/// fallen silent ([EarlySuspicion]), or this node is connected to a majority and knows no leader. A
+/// hint that another node is about to lead makes it a little longer.
 final class Follower implements Role {
     private final Raft core;
     private @Nullable NodeId leader;
     /// The target of a leadership transfer that has this node's vote, until it leads or its link closes.
     private @Nullable NodeId transferTarget;
+    private boolean suspectsLeader;
     private int electionTicksLeft;
     private int silentTicks;
     /// An announcement of the commit index overtakes the appends that this node has postponed.
@@ -30,6 +31,7 @@ final class Follower implements Role {
     Follower(Raft core, @Nullable NodeId leader) {
         this.core = core;
         this.leader = leader;
+        core.suspicion.resetPunctuality();
         resetElectionTimer();
         if (leader == null && isConnectedToMajority()) shortenElectionTimer();
     }
@@ -83,13 +85,17 @@ final class Follower implements Role {
     }
 
     boolean hearsLeader() {
-        return leader != null && core.connected.contains(leader)
+        return leader != null && core.connected.contains(leader) && !suspectsLeader
                 && silentTicks < core.config.electionTicksMin();
     }
 
     @Override
     public void tick() {
         silentTicks++;
+        if (hearsLeader() && core.suspicion.leaderSilentFor(silentTicks)) {
+            suspectsLeader = true;
+            shortenElectionTimer();
+        }
         if (requestNumber > 0 && ++requestTicks >= core.config.heartbeatTicks()) sendReadRequest();
         if (--electionTicksLeft > 0) return;
         if (!core.mayCampaign()) {
@@ -157,6 +163,8 @@ final class Follower implements Role {
             throw new IllegalStateException("two leaders in term " + core.term() + ": " + leader
                     + " and " + from);
         }
+        core.suspicion.leaderHeardAfter(silentTicks);
+        suspectsLeader = false;
         silentTicks = 0;
         core.leaderContact.heard(from);
         resetElectionTimer();

@@ -32,6 +32,7 @@ public class Raft {
 
     /// Peers with an open link to this node. Sorted, because nothing here may depend on hash order.
     final TreeSet<NodeId> connected = new TreeSet<>();
+    final EarlySuspicion suspicion;
     final LeaderContact leaderContact;
 
     private final Voting voting;
@@ -71,6 +72,7 @@ public class Raft {
         this.self = self;
         this.config = config;
         this.random = random;
+        this.suspicion = new EarlySuspicion(config);
         this.leaderContact = new LeaderContact(config);
         this.voting = new Voting(this);
         this.earlyDelivery = new EarlyDelivery(config.windowBytesMax());
@@ -92,6 +94,7 @@ public class Raft {
     public final Effects handle(Event event) {
         switch (event) {
             case Event.Tick _ -> tick();
+            case Event.PauseExpected _ -> suspicion.resetPunctuality();
             case Event.Received(var from, var message) -> received(from, message);
             case Event.Propose(var payloads) -> requireLeader("a proposal").propose(payloads);
             case Event.Reconfigure(var next) -> requireLeader("a membership").reconfigure(next);
@@ -137,6 +140,7 @@ public class Raft {
         boolean unsynced = syncedIndex < log.last().index() || !syncedBallot.equals(ballot);
         unsyncedTicks = unsynced ? unsyncedTicks + 1 : 0;
         leaderContact.tick();
+        suspicion.tick();
         role.tick();
     }
 

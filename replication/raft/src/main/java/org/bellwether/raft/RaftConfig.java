@@ -5,7 +5,8 @@ package org.bellwether.raft;
 ///
 /// @param heartbeatTicks     interval between a leader's heartbeats
 /// @param electionTicksMin   a follower that hears no leader waits for at least this long, and for
-///     less than twice as long; a leader that hears no majority for this long steps down
+///     less than twice as long, unless it has an [EarlySuspicion]; a leader that hears no majority
+///     for this long steps down
 /// @param hintTicksMax       a voter whose link from the leader closed campaigns after 1 to this
 ///     many ticks (ADR 2)
 /// @param uncommittedBytesMax the leader takes no proposals while its uncommitted entries are

@@ -8,7 +8,7 @@ import org.bellwether.raft.RaftConfig;
 ///
 /// @param tick            Raft's unit of time
 /// @param heartbeat       interval between heartbeats of a leader
-/// @param electionTimeout a voter that hears no leader campaigns after one to two times this
+/// @param electionTimeout a voter that hears no leader campaigns within two times this
 /// @param hintMax         a voter whose link to the leader closed campaigns within this (ADR 2)
 /// @param diskTimeout     a node stops if its disk does not answer for this long
 /// @param deadAfter       the leader replaces a voter that was silent for this long, if a learner
