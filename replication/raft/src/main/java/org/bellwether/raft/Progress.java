@@ -101,7 +101,10 @@ final class Progress {
 
     /// The follower's log equals the leader's up to this index, but may not be synced.
     void receivedThrough(long index) {
-        if (probe != null && index >= probe.lastIndex() && window.hasRoom()) {
+        // A restarted follower commits nothing until an append arrives. If no acknowledgement is
+        // outstanding, only further probes would make up for a lost one.
+        if (probe != null && probe.lastIndex() > match && index >= probe.lastIndex()
+                && window.hasRoom()) {
             advancePast(probe);
             // A new leader waits for this acknowledgement, so it asks again without delay.
             stalledHeartbeats = STALLED_HEARTBEATS_MAX;

@@ -112,6 +112,18 @@ class StalledFollowerTest {
     }
 
     @Test
+    void restartedFollowerLearnsTheCommitAlthoughItsProbeWasLost() {
+        stalled.diskWaits = false;
+        write(1, "a");
+        cores.run(HEARTBEAT);
+        cores.crash(stalled);
+        cores.restart(stalled);
+        cores.wire.removeIf(Cores.Packet::isAppend);
+        cores.run(2 * HEARTBEAT);
+        assertEquals(leader.applied, stalled.applied);
+    }
+
+    @Test
     void postponedAppendsHoldTheLeaderBackAndCommitOnArrival() {
         for (int i = 0; i < 20; i++) {
             leader.propose("a");
