@@ -74,12 +74,13 @@ final class RolloutCheckCommand implements Runnable {
         var voters = members.stream().filter(Row::voter).toList();
         for (var stopped : voters) {
             var missing = voters.stream()
-                    .filter(row -> !isHealthy(row) && ordinal(set, row) < ordinal(set, stopped))
+                    .filter(row -> !isDependable(row) && ordinal(set, row) < ordinal(set, stopped))
                     .map(Row::name).toList();
             if (isHealthy(stopped) && !missing.isEmpty()
                     && voters.size() - missing.size() - 1 <= voters.size() / 2) {
                 return "the cluster would lose its quorum when " + stopped.name()
-                        + " restarts, because these voters are down or far behind: "
+                        + " restarts, because these voters have a slow disk, or"
+                        + " are down or far behind: "
                         + String.join(", ", missing);
             }
         }
@@ -96,6 +97,11 @@ final class RolloutCheckCommand implements Runnable {
 
     private static boolean isHealthy(Row node) {
         return node.up() && node.catchUp() == null;
+    }
+
+    /// A node whose disk has stalled still applies entries, but cannot help to commit them.
+    private static boolean isDependable(Row node) {
+        return isHealthy(node) && !node.troubles().contains("slow_disk");
     }
 
     /// Returns the number of a node's pod, or -1 for a node outside the StatefulSet.

@@ -207,6 +207,7 @@ public final class Node {
     private @Nullable String whyNotReadyWhileRunning() {
         var suspicion = wiring.maintenance.divergence().suspicion();
         if (suspicion != null) return suspicion;
+        if (wiring.isDiskStalled()) return "the node's disk does not answer";
         var listed = wiring.cluster.appliedMembership().find(parts.settings().self());
         return listed != null && parts.replaceable().voters().awaitsVote(listed)
                 ? "the node replaces a lost voter, and has no vote yet"

@@ -216,6 +216,13 @@ final class NodeWiring {
         memory.shedWith(largeValues::rejectNewest);
     }
 
+    /// Whether half of the time has passed after which a stalled disk stops the node. The node
+    /// serves through a shorter stall, and load balancers get the other half to move its clients.
+    boolean isDiskStalled() {
+        return !logWriter.isFull() && logWriter.unsyncedNanos(loop.nanoTime())
+                >= settings.cluster().diskTimeout().toNanos() / 2;
+    }
+
     boolean executesOnLeader() {
         return parts.state().machine().version() >= RulesVersion.V5;
     }

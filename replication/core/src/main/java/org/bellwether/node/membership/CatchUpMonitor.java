@@ -69,7 +69,11 @@ final class CatchUpMonitor {
 
     private void update(Raft raft, Member member, PeerReport report, long nowNanos) {
         var snapshot = snapshots.progress(member.id());
-        long entries = raft.commitIndex() - report.appliedIndex();
+        // A node may apply entries before its disk has them. A match of 0 is not known yet.
+        long reached = report.matchIndex() == 0
+                ? report.appliedIndex()
+                : Math.min(report.appliedIndex(), report.matchIndex());
+        long entries = raft.commitIndex() - reached;
         var its = progress.get(member.id());
         if (its == null) {
             // The applied index is 0 until the node has answered a heartbeat of this leader.
@@ -90,7 +94,7 @@ final class CatchUpMonitor {
         }
         if (snapshot != null) its.snapshotIndex = snapshot.index();
         // The node may still be installing the snapshot.
-        long received = Math.max(report.appliedIndex(), its.snapshotIndex);
+        long received = Math.max(reached, its.snapshotIndex);
         its.estimate.update(snapshot, report.bytesSent(), Math.max(0, lag.bytesBehind(received)),
                 nowNanos);
         if (nowNanos - its.loggedNanos >= LOG_INTERVAL_NANOS) {
