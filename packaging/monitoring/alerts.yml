@@ -192,6 +192,14 @@ groups:
           summary: "{{ with $labels.key }}the queue {{ . }}{{ else }}a queue{{ end }} of {{ $labels.job }} has jobs and no worker"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherqueuewithoutworker
 
+      - alert: BellwetherNodeDegraded
+        expr: max by (job, node, trouble) (bellwether_node_trouble{trouble=~"slow_disk|slow_link|broken_link"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.job }} is degraded: {{ $labels.trouble }}"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethernodedegraded
+
       - alert: BellwetherSlowSyncs
         expr: >
           histogram_quantile(0.99, sum by (job, instance, le) (rate(bellwether_log_sync_duration_seconds_bucket[5m]))) > 0.25

@@ -57,18 +57,45 @@ public record ClusterView(ClusterId id, long term, @Nullable NodeId leader, int 
     ///                      is this node; null if never
     /// @param catchUp       null if the leader does not see the node far behind
     /// @param troubles      problems of the node that the leader has detected
+    /// @param linkTroubles  problems of its links to the other voters
     public record Peer(Member member, long appliedIndex, long lag, long lagBytes,
             @Nullable Duration sinceLevel, @Nullable Duration sinceHeard,
-            @Nullable CatchUp catchUp, Set<Trouble> troubles) {
+            @Nullable CatchUp catchUp, Set<Trouble> troubles, Set<LinkTrouble> linkTroubles) {
+        public Peer(Member member, long appliedIndex, long lag, long lagBytes,
+                @Nullable Duration sinceLevel, @Nullable Duration sinceHeard,
+                @Nullable CatchUp catchUp, Set<Trouble> troubles) {
+            this(member, appliedIndex, lag, lagBytes, sinceLevel, sinceHeard, catchUp, troubles,
+                    Set.of());
+        }
+
         /// Whether the node was heard within the last 2 s.
         public boolean isUp() {
             return sinceHeard != null && sinceHeard.compareTo(SILENCE_MAX) < 0;
         }
     }
 
+    /// A problem of a voter's network that needs an operator's attention.
+    public enum LinkTrouble {
+        /// Its round trip to a majority takes much longer than that of another voter.
+        SLOW_LINK("its links to the other voters are slow"),
+        /// It reaches fewer voters than another voter does. Both ends of a link have this problem.
+        BROKEN_LINK("its link to another voter is broken");
+
+        private final String text;
+
+        LinkTrouble(String text) {
+            this.text = text;
+        }
+
+        /// Returns a short sentence for users.
+        public String text() {
+            return text;
+        }
+    }
+
     /// A problem that needs an operator's attention.
     public enum Trouble {
-        /// Syncs to its disk take long.
+        /// Syncs to its disk take long, or much longer than those of another voter.
         SLOW_DISK("its disk is slow"),
         /// The disk of its log or of its tables is full.
         DISK_FULL("its disk is full"),

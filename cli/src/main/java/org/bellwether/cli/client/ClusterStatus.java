@@ -147,11 +147,17 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
                     NodeJson.number(member, "applied_index"), NodeJson.number(member, "lag"),
                     NodeJson.number(member, "lag_bytes"), NodeJson.number(member, "lag_ms"),
                     NodeJson.number(member, "heard_ms"), catchUp(member.get("catch_up")),
-                    NodeJson.texts(member, "troubles"), NodeJson.text(member, "zone"),
+                    troubles(member), NodeJson.text(member, "zone"),
                     Boolean.TRUE.equals(member.get("preferred_leader")),
                     Boolean.TRUE.equals(member.get("standby"))));
         }
         return rows;
+    }
+
+    private static List<String> troubles(Map<?, ?> member) {
+        var all = new ArrayList<>(NodeJson.texts(member, "troubles"));
+        all.addAll(NodeJson.texts(member, "link_troubles"));
+        return all;
     }
 
     private static @Nullable CatchUp catchUp(@Nullable Object given) {

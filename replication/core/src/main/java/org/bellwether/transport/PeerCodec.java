@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.bellwether.api.Ack;
 import org.bellwether.api.CatchUp;
+import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -69,6 +69,8 @@ public final class PeerCodec {
     static final int PLANNED_STOP = 63;
     static final int QUEUES_REQUEST = 64;
     static final int QUEUES_REPLY = 65;
+    static final int PING = 66;
+    static final int PONG = 67;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -154,9 +156,14 @@ public final class PeerCodec {
                 var out = begin(32 + NODE_HEALTH_BYTES * nodes.size()).u8(HEALTHS)
                         .i32(nodes.size());
                 for (var seen : nodes)
-                    out.node(seen.node()).i64(seen.lagBytes()).u8(bits(seen.troubles()));
+                    out.node(seen.node()).i64(seen.lagBytes()).u8(bits(seen));
                 yield finish(out, List.of());
             }
+            case PeerMessage.Ping(long tick) -> finish(begin(32).u8(PING).i64(tick), List.of());
+            case PeerMessage.Pong(long tick, var vitals) ->
+                finish(begin(64).u8(PONG).i64(tick).i32(vitals.votersReached())
+                        .i32(vitals.roundTripTicks()).i32(vitals.fastestSyncMillis())
+                        .i32(vitals.medianSyncMillis()), List.of());
             case PeerMessage.CorruptionReport(var whose) ->
                 finish(begin(32).u8(CORRUPTION_REPORT).node(whose), List.of());
             case PeerMessage.WaitRequests requests ->
@@ -331,6 +338,9 @@ public final class PeerCodec {
             case REPORT -> readReport(in);
             case HEALTH -> readHealth(in);
             case HEALTHS -> readHealths(in);
+            case PING -> new PeerMessage.Ping(in.natural());
+            case PONG -> new PeerMessage.Pong(in.natural(),
+                    new PeerMessage.Vitals(in.i32(), in.i32(), in.i32(), in.i32()));
             case CORRUPTION_REPORT -> new PeerMessage.CorruptionReport(in.node());
             case WAIT_REQUESTS -> WaitFields.readRequests(in);
             case WAIT_REPLIES -> WaitFields.readReplies(in);
@@ -386,29 +396,37 @@ public final class PeerCodec {
 
     private static PeerMessage readHealths(FieldReader in) {
         return new PeerMessage.Healths(in.list(NODE_HEALTH_BYTES, "nodes",
-                () -> new PeerMessage.Seen(in.node(), in.i64(), troubles(in.u8()))));
-    }
-
-    private static int bits(Set<Trouble> troubles) {
-        int bits = 0;
-        for (var trouble : troubles) {
-            bits |= switch (trouble) {
-                case SLOW_DISK -> 1;
-                case DISK_FULL -> 2;
-                case FAR_BEHIND -> 4;
-                case SLOW_PROCESSOR -> 8;
-            };
-        }
-        return bits;
+                () -> seen(in.node(), in.i64(), in.u8())));
     }
 
     /// Ignores unknown bits, which a later version may use.
-    private static Set<Trouble> troubles(int bits) {
-        var troubles = EnumSet.noneOf(Trouble.class);
-        for (var trouble : Trouble.values()) {
-            if ((bits & bits(Set.of(trouble))) != 0) troubles.add(trouble);
-        }
-        return troubles;
+    private static PeerMessage.Seen seen(NodeId node, long lagBytes, int bits) {
+        var troubles = EnumSet.allOf(Trouble.class);
+        troubles.removeIf(trouble -> (bits & bit(trouble)) == 0);
+        var linkTroubles = EnumSet.allOf(LinkTrouble.class);
+        linkTroubles.removeIf(trouble -> (bits & bit(trouble)) == 0);
+        return new PeerMessage.Seen(node, lagBytes, troubles, linkTroubles);
+    }
+
+    private static int bits(PeerMessage.Seen seen) {
+        return seen.troubles().stream().mapToInt(PeerCodec::bit).sum()
+                + seen.linkTroubles().stream().mapToInt(PeerCodec::bit).sum();
+    }
+
+    private static int bit(Trouble trouble) {
+        return switch (trouble) {
+            case SLOW_DISK -> 1;
+            case DISK_FULL -> 2;
+            case FAR_BEHIND -> 4;
+            case SLOW_PROCESSOR -> 8;
+        };
+    }
+
+    private static int bit(LinkTrouble trouble) {
+        return switch (trouble) {
+            case SLOW_LINK -> 16;
+            case BROKEN_LINK -> 32;
+        };
     }
 
     private static int code(Ack ack) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Ack;
 import org.bellwether.api.CatchUp;
+import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -88,7 +89,24 @@ public sealed interface PeerMessage {
     record Healths(List<Seen> nodes) implements OfNodes {}
 
     /// @param lagBytes size of the entries that the node has not applied; -1 if unknown
-    record Seen(NodeId node, long lagBytes, Set<Trouble> troubles) {}
+    record Seen(NodeId node, long lagBytes, Set<Trouble> troubles,
+            Set<LinkTrouble> linkTroubles) {}
+
+    /// Asks for a [Pong] at once. Sent only under version 7 of the rules.
+    record Ping(long tick) implements OfNodes {}
+
+    /// @param tick of the ping
+    record Pong(long tick, Vitals vitals) implements OfNodes {}
+
+    /// What a node measures of its links and its last syncs. Each figure may be [#UNKNOWN].
+    ///
+    /// @param votersReached  how many other voters answer its pings
+    /// @param roundTripTicks until a majority has answered
+    record Vitals(int votersReached, int roundTripTicks, int fastestSyncMillis,
+            int medianSyncMillis) {
+        public static final int UNKNOWN = -1;
+        public static final Vitals NONE = new Vitals(UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN);
+    }
 
     /// The tables of this node do not match their checksum, as another node found when it fetched them. Only the first
     /// release sends this message. Now the sender of a snapshot notices it.

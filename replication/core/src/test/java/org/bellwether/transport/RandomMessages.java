@@ -13,6 +13,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.Item;
@@ -95,7 +96,11 @@ final class RandomMessages {
         all.add(new PeerMessage.Healths(list(() -> new PeerMessage.Seen(node(),
                 random.nextLong(), random.nextBoolean()
                         ? Set.of()
-                        : Set.of(Trouble.SLOW_DISK, Trouble.FAR_BEHIND)))));
+                        : Set.of(Trouble.SLOW_DISK, Trouble.FAR_BEHIND),
+                random.nextBoolean() ? Set.of() : Set.of(LinkTrouble.values())))));
+        all.add(new PeerMessage.Ping(natural()));
+        all.add(new PeerMessage.Pong(natural(), new PeerMessage.Vitals(random.nextInt(),
+                random.nextInt(), random.nextInt(), random.nextInt())));
         all.add(new PeerMessage.CorruptionReport(node()));
         all.add(new PeerMessage.SnapshotRequest(random.nextLong(), random.nextInt(1_000)));
         all.add(new PeerMessage.SnapshotBegin(random.nextLong(), new SnapshotHead(natural(),

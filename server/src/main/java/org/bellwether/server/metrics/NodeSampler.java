@@ -14,6 +14,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.ClusterView.Peer;
+import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
@@ -273,14 +274,19 @@ final class NodeSampler {
     private static void sampleCluster(Samples samples, ClusterView cluster) {
         sampleVoters(samples, cluster);
         for (var peer : cluster.members()) {
-            for (var trouble : Trouble.values()) {
-                samples.gauge("bellwether_node_trouble",
-                        "Whether a node has this problem. Only on the leader.",
-                        peer.troubles().contains(trouble), "node", peer.member().name(),
-                        "trouble", label(trouble));
-            }
+            for (var trouble : Trouble.values())
+                sampleTrouble(samples, peer, trouble, peer.troubles().contains(trouble));
+            for (var trouble : LinkTrouble.values())
+                sampleTrouble(samples, peer, trouble, peer.linkTroubles().contains(trouble));
             if (!peer.member().id().equals(cluster.leader())) samplePeer(samples, peer);
         }
+    }
+
+    private static void sampleTrouble(Samples samples, ClusterView.Peer peer, Enum<?> trouble,
+            boolean isPresent) {
+        samples.gauge("bellwether_node_trouble",
+                "Whether a node has this problem. Only on the leader.", isPresent,
+                "node", peer.member().name(), "trouble", label(trouble));
     }
 
     private static void sampleVoters(Samples samples, ClusterView cluster) {

@@ -125,6 +125,7 @@ class AlertRulesTest {
                         UNATTENDED.formatted("b"), "_x6 0 1+0x5 0+0x17"),
                 // The only worker takes ten minutes for each job.
                 fires("", UNATTENDED.formatted("a"), "0+0x4 1+0x4 ".repeat(3).strip()),
+                fires("NodeDegraded", "bellwether_node_trouble{trouble=\"slow_link\"}", "1"),
                 fires("SlowSyncs", "bellwether_log_sync_duration_seconds_bucket{le=\"0.5\"}", "0",
                         "bellwether_log_sync_duration_seconds_bucket{le=\"+Inf\"}", RISING),
                 fires("LoopBlocked", "bellwether_loop_delay_max_seconds", "1"),

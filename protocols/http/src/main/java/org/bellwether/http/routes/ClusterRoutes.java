@@ -7,9 +7,9 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.bellwether.api.AsciiNumbers;
@@ -17,7 +17,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterView;
-import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Setting;
@@ -194,18 +193,22 @@ public final class ClusterRoutes {
     private JsonObject member(@Nullable NodeId leader, ClusterView.Peer peer) {
         var member = peer.member();
         var placement = member.placement();
-        var troubles = Arrays.stream(Trouble.values()).filter(peer.troubles()::contains)
-                .map(trouble -> trouble.name().toLowerCase(Locale.ROOT)).toList();
         return JsonObject.of(member, member.id().equals(leader) ? "leader" : "replica",
                 AnnouncedPorts.of(member.id(), store.settings()))
                 .with("applied_index", peer.appliedIndex()).with("lag", peer.lag())
                 .with("lag_bytes", peer.lagBytes() < 0 ? null : peer.lagBytes())
                 .with("lag_ms", millis(peer.sinceLevel()))
                 .with("up", peer.isUp()).with("heard_ms", millis(peer.sinceHeard()))
-                .with("catch_up", catchUp(peer.catchUp())).with("troubles", troubles)
+                .with("catch_up", catchUp(peer.catchUp())).with("troubles", names(peer.troubles()))
+                .with("link_troubles", names(peer.linkTroubles()))
                 .with("zone", placement.zone().isEmpty() ? null : placement.zone())
                 .with("preferred_leader", placement.isPreferredLeader())
                 .with("standby", placement.isStandby()).with("replaces", member.replaces());
+    }
+
+    private static List<String> names(Set<? extends Enum<?>> troubles) {
+        return troubles.stream().sorted().map(trouble -> trouble.name().toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     private static @Nullable JsonObject catchUp(@Nullable CatchUp catchUp) {

@@ -41,6 +41,7 @@ public final class LogWriter {
     private final Executor disk;
     private final Loop loop;
     private final Consumer<Throwable> failed;
+    private final RecentSyncs recentSyncs = new RecentSyncs();
     /// Null until [#start].
     private @Nullable Owner owner;
 
@@ -190,6 +191,7 @@ public final class LogWriter {
     }
 
     private void batchSynced(Synced synced, List<Envelope> promises) {
+        recentSyncs.add(busySinceNanos, loop.nanoTime());
         syncListener.accept(loop.nanoTime() - busySinceNanos);
         // Still busy during this call: new messages must not overtake those that wait.
         owner().synced(synced, promises);
@@ -280,6 +282,10 @@ public final class LogWriter {
     /// @param listener called on the loop after each sync, with the nanoseconds since the write of its batch began
     public void listen(LongConsumer listener) {
         syncListener = listener;
+    }
+
+    public RecentSyncs recentSyncs() {
+        return recentSyncs;
     }
 
     /// Returns the number of groups that wait until the current batch is synced.

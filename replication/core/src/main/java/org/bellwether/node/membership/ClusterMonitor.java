@@ -43,6 +43,7 @@ public final class ClusterMonitor {
     private final MembershipLinks links;
     private final CatchUpMonitor catchUpMonitor;
     private final NodeHealth health;
+    private final VitalsExchange vitals;
     private final LeaderRelief relief;
     private final ClusterViewBuilder views;
     private final List<Consumer<? super SecurityRecord>> securityListeners = new ArrayList<>(1);
@@ -61,8 +62,11 @@ public final class ClusterMonitor {
         this.links = new MembershipLinks(self, settings.joinRecord(), transport);
         var lag = new ReplicationLag();
         this.catchUpMonitor = new CatchUpMonitor(maintenance.source(), lag, events);
-        this.health = new NodeHealth(settings, loop, storage, logWriter, lag, context, events);
-        this.relief = new LeaderRelief(context);
+        var diagnosis = new Diagnosis(settings.cluster().electionTimeout());
+        this.vitals = new VitalsExchange(settings, context, logWriter.recentSyncs(), diagnosis);
+        this.health = new NodeHealth(settings, loop, storage, logWriter, lag, diagnosis, context,
+                events);
+        this.relief = new LeaderRelief(settings, context, health, diagnosis);
         this.views = new ClusterViewBuilder(self, settings.cluster().tick(), links, catchUpMonitor,
                 health);
     }
@@ -172,6 +176,8 @@ public final class ClusterMonitor {
             case PeerMessage.Healths all -> {
                 if (isLeader) health.received(from, all);
             }
+            case PeerMessage.Ping ping -> vitals.received(from, ping);
+            case PeerMessage.Pong pong -> vitals.received(from, pong);
             // From the first release. The sender of a snapshot checks its rows by itself.
             case PeerMessage.CorruptionReport _ -> {
             }
@@ -190,6 +196,8 @@ public final class ClusterMonitor {
 
     public void onTick(Raft raft) {
         health.tick(raft, loop.nanoTime());
+        if (storage.metadata().version() >= RulesVersion.V7)
+            vitals.onTick(raft, maintenance.bytesApplied(), loop.nanoTime());
     }
 
     public void onHeartbeat(Raft raft, long nowNanos) {
@@ -197,8 +205,7 @@ public final class ClusterMonitor {
         health.onHeartbeat(raft, maintenance.bytesApplied(), nowNanos);
         if (!raft.leads()) return;
         catchUpMonitor.onHeartbeat(raft, nowNanos);
-        if (health.isStarvedForLong())
-            relief.handOver(raft, health.wellVoter(raft, nowNanos), nowNanos);
+        relief.onHeartbeat(raft, nowNanos);
     }
 
     /// Sends the condition of all nodes to all nodes. Called by the leader at each heartbeat interval.

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.NodeId;
@@ -107,7 +108,8 @@ final class ClusterViewBuilder {
                     its == null ? null : its.catchUp(),
                     itsHealth == null
                             ? EnumSet.noneOf(ClusterView.Trouble.class)
-                            : itsHealth.troubles()));
+                            : itsHealth.troubles(),
+                    itsHealth == null ? Set.of() : itsHealth.linkTroubles()));
         }
         return new ClusterView(raft.membership().cluster(), raft.term(), raft.leader(),
                 raft.membership().votersTarget(), raft.membership().leaseReads(),
@@ -137,6 +139,8 @@ final class ClusterViewBuilder {
                 if (peer.troubles().contains(trouble))
                     warnings.add(peer.member().name() + ": " + trouble.text());
             }
+            peer.linkTroubles().stream().sorted()
+                    .forEach(trouble -> warnings.add(peer.member().name() + ": " + trouble.text()));
         }
         return List.copyOf(warnings);
     }

@@ -57,7 +57,7 @@ public final class LeaderPreference {
             heartbeats = 0;
             return;
         }
-        boolean hasCaughtUp = next.appliedIndex() >= lastCommitIndex;
+        boolean hasCaughtUp = Math.min(next.appliedIndex(), raft.syncedIndex()) >= lastCommitIndex;
         lastCommitIndex = next.appliedIndex() + next.lag();
         if (isAsking || heartbeats < waitHeartbeats || !hasCaughtUp) return;
         isAsking = true;
@@ -80,7 +80,8 @@ public final class LeaderPreference {
         return store.cluster().members().stream()
                 .filter(peer -> peer.member().voter()
                         && peer.member().placement().isPreferredLeader()
-                        && peer.isUp() && peer.troubles().isEmpty())
+                        && peer.isUp() && peer.troubles().isEmpty()
+                        && peer.linkTroubles().isEmpty())
                 .findFirst().orElse(null);
     }
 }

@@ -2,37 +2,71 @@ package org.bellwether.node.membership;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import org.bellwether.api.NodeId;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
-import org.jspecify.annotations.Nullable;
 
-/// Hands leadership over if this leader gets too little processor time, and another voter is well. The next leader may
-/// get too little as well, so this happens only while the leader has rarely changed.
+/// Hands leadership over to a voter that is well, if this leader is sick by the [Diagnosis] or gets
+/// too little CPU time. Each attempt pauses writes, so a node makes only a few.
 final class LeaderRelief {
-    private static final int CHANGES_MAX = 3;
+    private static final int HANDOVERS_MAX = 3;
     private static final long PERIOD_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final int RETRY_ELECTION_TIMEOUTS = 5;
 
+    private final NodeId self;
+    private final long retryNanos;
     private final NodeContext context;
-    /// When each of the last leaders was elected.
-    private final Deque<Long> changes = new ArrayDeque<>();
+    private final NodeHealth health;
+    private final Diagnosis diagnosis;
+    private final Deque<Long> electionNanos = new ArrayDeque<>();
+    private final Deque<Long> attemptNanos = new ArrayDeque<>();
 
-    LeaderRelief(NodeContext context) {
+    LeaderRelief(NodeSettings settings, NodeContext context, NodeHealth health,
+            Diagnosis diagnosis) {
+        this.self = settings.self();
+        this.retryNanos = RETRY_ELECTION_TIMEOUTS * settings.cluster().electionTimeout().toNanos();
         this.context = context;
+        this.health = health;
+        this.diagnosis = diagnosis;
     }
 
     void leaderElected(long nowNanos) {
-        changes.addLast(nowNanos);
-        if (changes.size() > CHANGES_MAX + 1) changes.removeFirst();
+        electionNanos.addLast(nowNanos);
+        if (electionNanos.size() > HANDOVERS_MAX + 1) electionNanos.removeFirst();
     }
 
-    /// @param next a voter that is well; null if there is none
-    void handOver(Raft raft, @Nullable NodeId next, long nowNanos) {
-        boolean isRare = changes.size() <= CHANGES_MAX
-                || nowNanos - changes.getFirst() >= PERIOD_NANOS;
-        if (next != null && isRare && !raft.transferring())
-            context.handle(new Event.Transfer(next));
+    /// Called by a leader.
+    void onHeartbeat(Raft raft, long nowNanos) {
+        // The load may starve the next leader as well, so all changes of the leader count here.
+        boolean isStarved = health.isStarvedForLong()
+                && countRecent(electionNanos, nowNanos) <= HANDOVERS_MAX;
+        if (!isStarved && !diagnosis.isSick(self)) return;
+        if (raft.transferring() || !mayAttempt(nowNanos)) return;
+        raft.membership().members().stream()
+                .filter(member -> member.voter() && !member.placement().isStandby()
+                        && health.canTakeOver(raft, member.id(), nowNanos)
+                        // Before version 7 of the rules, no voter is known to be healthy.
+                        && (isStarved
+                                ? !diagnosis.isSick(member.id())
+                                : diagnosis.isHealthy(member.id())))
+                .max(Comparator.comparing(member -> member.placement().isPreferredLeader()))
+                .ifPresent(next -> {
+                    attemptNanos.addLast(nowNanos);
+                    context.handle(new Event.Transfer(next.id()));
+                });
+    }
+
+    private boolean mayAttempt(long nowNanos) {
+        return countRecent(attemptNanos, nowNanos) < HANDOVERS_MAX
+                && (attemptNanos.isEmpty() || nowNanos - attemptNanos.getLast() >= retryNanos);
+    }
+
+    private static int countRecent(Deque<Long> times, long nowNanos) {
+        times.removeIf(nanos -> nowNanos - nanos >= PERIOD_NANOS);
+        return times.size();
     }
 }

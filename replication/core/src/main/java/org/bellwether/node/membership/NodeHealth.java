@@ -1,7 +1,6 @@
 package org.bellwether.node.membership;
 
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
@@ -18,6 +18,7 @@ import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.membership.Diagnosis.Symptom;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.raft.Raft;
@@ -28,7 +29,7 @@ import org.bellwether.transport.PeerMessage.Healths;
 import org.bellwether.transport.PeerMessage.Seen;
 import org.jspecify.annotations.Nullable;
 
-/// Knows which nodes have trouble: a slow disk, a full disk, too little processor time, or a long way behind. Each node
+/// Knows which nodes have trouble: a slow or full disk, bad links, too little CPU time, or a large lag. Each node
 /// reports its own state to the leader. The leader adds how far behind each node is, also for silent ones, publishes the
 /// result to all nodes, and records it in the events.
 ///
@@ -47,6 +48,7 @@ final class NodeHealth {
     private final NodeContext context;
     private final EventLog events;
     private final ReplicationLag replicationLag;
+    private final Diagnosis diagnosis;
     private final PauseMeter pauses;
     private final Duration tick;
     private boolean reportedFull;
@@ -64,18 +66,16 @@ final class NodeHealth {
         @Nullable
         Health report;
         long reportNanos;
-        long caughtUpNanos;
         /// When the node had last caught up, or was silent.
         long behindSinceNanos;
         /// Whether the node has joined under this leader, and has not caught up yet.
         boolean isJoining;
         boolean isReportedDown;
         PeerReport.@Nullable MissingEntries missingEntries;
-        /// When each trouble was last seen.
-        final EnumMap<Trouble, Long> troubles = new EnumMap<>(Trouble.class);
+        final LingeringSet<Trouble> troubles = new LingeringSet<>(Trouble.class);
+        final LingeringSet<LinkTrouble> linkTroubles = new LingeringSet<>(LinkTrouble.class);
 
         HealthRecord(long nowNanos) {
-            this.caughtUpNanos = nowNanos;
             this.behindSinceNanos = nowNanos;
         }
 
@@ -85,7 +85,7 @@ final class NodeHealth {
     }
 
     NodeHealth(NodeSettings settings, Loop loop, Storage storage, LogWriter logWriter,
-            ReplicationLag replicationLag,
+            ReplicationLag replicationLag, Diagnosis diagnosis,
             NodeContext context, EventLog events) {
         this.self = settings.self();
         this.storage = storage;
@@ -93,6 +93,7 @@ final class NodeHealth {
         this.tick = settings.cluster().tick();
         this.logWriter = logWriter;
         this.replicationLag = replicationLag;
+        this.diagnosis = diagnosis;
         this.context = context;
         this.events = events;
     }
@@ -167,24 +168,34 @@ final class NodeHealth {
             if (report.full()) now.add(Trouble.DISK_FULL);
             if (report.starved()) now.add(Trouble.SLOW_PROCESSOR);
         }
+        if (diagnosis.has(id, Symptom.SLOW_DISK)) now.add(Trouble.SLOW_DISK);
         updateMissingEntries(raft, member, record);
         long applied = appliedBy(raft, id);
         boolean known = id.equals(self) || applied > 0;
         boolean isSilent = updateSilence(raft, member, record);
         boolean hasCaughtUp = applied >= commitIndexTwoHeartbeatsAgo;
-        if (hasCaughtUp) record.caughtUpNanos = nowNanos;
         if (hasCaughtUp && known) record.isJoining = false;
-        if (hasCaughtUp || isSilent) record.behindSinceNanos = nowNanos;
+        // Over the leader's slow links, every node seems to lag.
+        if (hasCaughtUp || isSilent || diagnosis.has(self, Symptom.SLOW_LINK))
+            record.behindSinceNanos = nowNanos;
         boolean far = known && raft.commitIndex() - applied > Limits.FAR_BEHIND_ENTRIES
                 || nowNanos - record.behindSinceNanos > Limits.FAR_BEHIND.toNanos();
         // A silent node is down, and a new one is catching up: each is reported as that only.
         if (isSilent) record.troubles.remove(Trouble.FAR_BEHIND);
         if (far && !isSilent && !record.isJoining) now.add(Trouble.FAR_BEHIND);
-        for (var trouble : Trouble.values())
-            updateTrouble(raft, member, record, trouble, now.contains(trouble), nowNanos);
-        var all = EnumSet.noneOf(Trouble.class);
-        all.addAll(record.troubles.keySet());
-        return new Seen(id, known ? replicationLag.bytesBehind(applied) : -1, all);
+        record.troubles.update(now, nowNanos,
+                (trouble, begins) -> addEvent(raft, member, trouble.text(), begins));
+        record.linkTroubles.update(linkTroublesOf(id), nowNanos,
+                (trouble, begins) -> addEvent(raft, member, trouble.text(), begins));
+        return new Seen(id, known ? replicationLag.bytesBehind(applied) : -1,
+                record.troubles.toSet(), record.linkTroubles.toSet());
+    }
+
+    private Set<LinkTrouble> linkTroublesOf(NodeId node) {
+        var troubles = EnumSet.noneOf(LinkTrouble.class);
+        if (diagnosis.has(node, Symptom.SLOW_LINK)) troubles.add(LinkTrouble.SLOW_LINK);
+        if (diagnosis.has(node, Symptom.BROKEN_LINK)) troubles.add(LinkTrouble.BROKEN_LINK);
+        return troubles;
     }
 
     /// Records in the events that a node is down, or up again.
@@ -241,21 +252,9 @@ final class NodeHealth {
                 + " writes; `bell recover` creates a new cluster from its data directory");
     }
 
-    /// A trouble ends only after it was absent for a while, so that events do not flicker.
-    private void updateTrouble(Raft raft, Member member, HealthRecord record, Trouble trouble,
-            boolean isPresent, long nowNanos) {
-        var seenNanos = record.troubles.get(trouble);
-        if (isPresent) {
-            record.troubles.put(trouble, nowNanos);
-            if (seenNanos == null)
-                events.add(Kind.NODE_TROUBLED, member.id(), raft.term(),
-                        member.name() + ": " + trouble.text());
-        } else if (seenNanos != null
-                && nowNanos - seenNanos > Limits.TROUBLE_AFTERGLOW.toNanos()) {
-            record.troubles.remove(trouble);
-            events.add(Kind.NODE_WELL, member.id(), raft.term(),
-                    member.name() + ": solved: " + trouble.text());
-        }
+    private void addEvent(Raft raft, Member member, String trouble, boolean begins) {
+        events.add(begins ? Kind.NODE_TROUBLED : Kind.NODE_WELL, member.id(), raft.term(),
+                member.name() + (begins ? ": " : ": solved: ") + trouble);
     }
 
     /// Returns the leader's result for this node, or null if there is none.
@@ -272,19 +271,15 @@ final class NodeHealth {
         return pauses.isStarvedForLong();
     }
 
-    /// Returns another voter that has caught up and has no trouble, or null. Called by a leader after [#onHeartbeat].
-    @Nullable
-    NodeId wellVoter(Raft raft, long nowNanos) {
-        for (var voter : raft.membership().voters()) {
-            var record = records.get(voter);
-            var report = raft.report(voter);
-            if (record != null && report != null && report.connected()
-                    && record.troubles.isEmpty() && record.report != null
-                    && nowNanos - record.reportNanos <= REPORT_AGE_MAX_NANOS
-                    && record.caughtUpNanos == nowNanos)
-                return voter;
-        }
-        return null;
+    /// Whether this peer has the committed entries on its disk, and no [Trouble]. Called by a leader
+    /// after [#onHeartbeat].
+    boolean canTakeOver(Raft raft, NodeId peer, long nowNanos) {
+        var record = records.get(peer);
+        var report = raft.report(peer);
+        return record != null && report != null && report.connected()
+                && record.troubles.toSet().isEmpty() && record.report != null
+                && nowNanos - record.reportNanos <= REPORT_AGE_MAX_NANOS
+                && report.matchIndex() >= commitIndexTwoHeartbeatsAgo;
     }
 
     /// Whether so many voters are full that new entries could not be committed. The leader must not append then:

@@ -1,0 +1,87 @@
+package org.bellwether.node.membership;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.bellwether.api.NodeId;
+import org.bellwether.transport.PeerMessage.Vitals;
+
+/// Decides which nodes are clearly worse off than some voter. It only compares, so a cluster whose
+/// nodes are all slow, all far apart, or all miss the same dead node has no sick one. Pure.
+final class Diagnosis {
+    private static final long FACTOR = 4;
+    private static final long SYNC_MARGIN_MILLIS = 50;
+
+    enum Symptom {
+        BROKEN_LINK(2), SLOW_DISK(3), SLOW_LINK(5);
+
+        /// For how long the symptom must show without a break.
+        private final int electionTimeouts;
+
+        Symptom(int electionTimeouts) {
+            this.electionTimeouts = electionTimeouts;
+        }
+
+        private boolean shows(Vitals node, Vitals other) {
+            return switch (this) {
+                case BROKEN_LINK -> node.votersReached() != Vitals.UNKNOWN
+                        && node.votersReached() < other.votersReached();
+                case SLOW_DISK -> other.medianSyncMillis() != Vitals.UNKNOWN
+                        && node.fastestSyncMillis() >= FACTOR * other.medianSyncMillis()
+                        && node.fastestSyncMillis() >= SYNC_MARGIN_MILLIS
+                                + other.medianSyncMillis();
+                // Ticks are rounded down.
+                case SLOW_LINK -> other.roundTripTicks() != Vitals.UNKNOWN
+                        && node.roundTripTicks() >= FACTOR * (other.roundTripTicks() + 1);
+            };
+        }
+    }
+
+    private final long electionTimeoutNanos;
+    private final Map<NodeId, Map<Symptom, Long>> sinceNanos = new TreeMap<>();
+    private long updatedNanos;
+
+    Diagnosis(Duration electionTimeout) {
+        this.electionTimeoutNanos = electionTimeout.toNanos();
+    }
+
+    /// @param vitals of this node and of those that answer it
+    void update(Map<NodeId, Vitals> vitals, Collection<NodeId> voters, long nowNanos) {
+        // A pause of this process is no evidence.
+        if (nowNanos - updatedNanos > electionTimeoutNanos) sinceNanos.clear();
+        updatedNanos = nowNanos;
+        sinceNanos.keySet().retainAll(vitals.keySet());
+        var ofVoters = voters.stream().filter(vitals::containsKey).map(vitals::get).toList();
+        vitals.forEach((node, its) -> {
+            var since = sinceNanos.computeIfAbsent(node, _ -> new EnumMap<>(Symptom.class));
+            for (var symptom : Symptom.values()) {
+                if (ofVoters.stream().anyMatch(other -> symptom.shows(its, other)))
+                    since.putIfAbsent(symptom, nowNanos);
+                else
+                    since.remove(symptom);
+            }
+        });
+    }
+
+    /// Whether the node has shown this symptom for long enough.
+    boolean has(NodeId node, Symptom symptom) {
+        var since = sinceNanos.getOrDefault(node, Map.of()).get(symptom);
+        return since != null
+                && updatedNanos - since >= symptom.electionTimeouts * electionTimeoutNanos;
+    }
+
+    boolean isSick(NodeId node) {
+        for (var symptom : Symptom.values()) {
+            if (has(node, symptom)) return true;
+        }
+        return false;
+    }
+
+    /// Whether the node answers, and shows not even the beginning of a symptom.
+    boolean isHealthy(NodeId node) {
+        var since = sinceNanos.get(node);
+        return since != null && since.isEmpty();
+    }
+}

@@ -1,0 +1,187 @@
+package org.bellwether.simulation;
+
+import static org.bellwether.simulation.ScriptedCluster.KEY;
+import static org.bellwether.simulation.World.MILLI;
+import static org.bellwether.simulation.World.SECOND;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.bellwether.api.ClusterView.LinkTrouble;
+import org.bellwether.api.ClusterView.Trouble;
+import org.bellwether.api.Command;
+import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// When leadership leaves a sick node, and when it stays. All times are virtual.
+class HandoverTest {
+    /// The node that [Option#ZONES] makes the preferred leader.
+    private static final int PREFERRED = 2;
+
+    enum Fault {
+        DISK(Trouble.SLOW_DISK.text()), LINKS(LinkTrouble.SLOW_LINK.text());
+
+        final String warning;
+
+        Fault(String warning) {
+            this.warning = warning;
+        }
+
+        void set(ScriptedCluster cluster, int node, long nanos) {
+            switch (this) {
+                // A batch takes two operations.
+                case DISK -> cluster.node(node).disks().log().delay(nanos / 2);
+                case LINKS -> cluster.running().forEach(peer -> {
+                    cluster.network.slowDown(node, peer, nanos);
+                    cluster.network.slowDown(peer, node, nanos);
+                });
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DISK", "LINKS"})
+    void aSlowPreferredLeaderHandsOver_andReturnsOnlyWhenItIsWell(Fault fault) {
+        play(scenario(cluster -> {
+            work(cluster, 12);
+            cluster.expect("the preferred node leads", cluster.node(PREFERRED).leads());
+            fault.set(cluster, PREFERRED, 200 * MILLI);
+            work(cluster, 8);
+            expectFastWrite(cluster, 0);
+            cluster.expect("another node leads", !cluster.node(PREFERRED).leads());
+            expectNoElection(cluster, 25);
+            expectNamed(cluster, fault.warning, PREFERRED);
+            fault.set(cluster, PREFERRED, 0);
+            work(cluster, 30);
+            cluster.expect("the preferred node leads again", cluster.node(PREFERRED).leads());
+        }).with(Option.ZONES));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,true,true", "3,true,false", "3,false,true", "5,true,true"})
+    void aLeaderWithABrokenLinkHandsOverWithinFiveSeconds(int nodes, boolean out, boolean in) {
+        play(scenario(cluster -> {
+            work(cluster, 2);
+            int leader = cluster.awaitLeader();
+            int replica = cluster.after(leader);
+            if (out) cluster.network.block(leader, replica);
+            if (in) cluster.network.block(replica, leader);
+            cluster.pass(4_500 * MILLI);
+            cluster.running().forEach(node -> expectFastWrite(cluster, node));
+            expectNoElection(cluster, 10);
+            expectNamed(cluster, LinkTrouble.BROKEN_LINK.text(), leader, replica);
+        }).withNodes(nodes));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DISK", "LINKS"})
+    void leadershipStaysIfAllNodesAreSlow(Fault fault) {
+        play(scenario(cluster -> {
+            work(cluster, 2);
+            cluster.running().forEach(node -> fault.set(cluster, node, 120 * MILLI));
+            expectNoElection(cluster, 15);
+            expectNamed(cluster, fault.warning);
+        }));
+    }
+
+    @Test
+    void leadershipStaysIfAReplicaDiesAndReturns() {
+        play(scenario(cluster -> {
+            work(cluster, 2);
+            int replica = cluster.after(cluster.awaitLeader());
+            cluster.stop(replica);
+            expectNoElection(cluster, 8);
+            cluster.start(replica);
+            expectNoElection(cluster, 4);
+            expectNamed(cluster, LinkTrouble.BROKEN_LINK.text());
+        }));
+    }
+
+    @Test
+    void aBusyLoopIsNoSlowLink() {
+        play(scenario(cluster -> {
+            int leader = cluster.awaitLeader();
+            for (int turn = 0; turn < 200; turn++) {
+                cluster.node(leader).stopFor(60 * MILLI);
+                cluster.pass(60 * MILLI + 200 * World.MICRO);
+                cluster.expect("the leader stays", cluster.node(leader).leads());
+            }
+        }));
+    }
+
+    @Test
+    void aStalledDiskMakesItsNodeUnreadyLongBeforeItExits() {
+        play(scenario(cluster -> {
+            work(cluster, 2);
+            int replica = cluster.after(cluster.awaitLeader());
+            cluster.hangLog(replica, 13 * SECOND);
+            work(cluster, 11);
+            var why = new CompletableFuture<String>();
+            cluster.node(replica).onLoop(it -> why.complete("" + it.store().node().notReady()));
+            cluster.await("the node blames its disk", () -> why.getNow("").contains("disk"));
+            work(cluster, 4);
+            cluster.expect("the node is ready again", cluster.node(replica).servesClients());
+        }));
+    }
+
+    @Test
+    void olderProgramsGetNoPing() {
+        play(scenario(cluster -> {
+            cluster.network.intercept((_, _, message) -> {
+                if (message instanceof PeerMessage.Ping) cluster.world.violated("a ping is sent");
+                return message;
+            });
+            work(cluster, 2);
+        }).with(Option.VERSION_4));
+    }
+
+    private static Scenario scenario(Consumer<ScriptedCluster> script) {
+        return Scenario.of("handover", script).with(Option.DEFAULT_SETTINGS);
+    }
+
+    private static void play(Scenario scenario) {
+        var report = Simulation.run(1, Wiring.REAL.withScenario(scenario), false);
+        assertNull(report.violation());
+        assertNull(report.missedStep());
+    }
+
+    /// Lets time pass, with 20 writes a second.
+    private static void work(ScriptedCluster cluster, int seconds) {
+        for (int i = 0; i < 20 * seconds; i++) {
+            var _ = cluster.send(Math.max(0, cluster.leaderBut(-1)), new Command.Put(KEY, KEY));
+            cluster.pass(SECOND / 20);
+        }
+    }
+
+    private static void expectFastWrite(ScriptedCluster cluster, int node) {
+        long began = cluster.world.now();
+        cluster.write(node, new Command.Put(KEY, KEY));
+        cluster.expect("a write is fast", cluster.world.now() - began < 50 * MILLI);
+    }
+
+    private static void expectNoElection(ScriptedCluster cluster, int seconds) {
+        var leader = cluster.raft(cluster.awaitLeader());
+        long term = leader.term();
+        work(cluster, seconds);
+        cluster.expect("the leader stays", leader.leads() && leader.term() == term);
+    }
+
+    /// Expects that every node gives this warning for exactly the sick nodes.
+    private static void expectNamed(ScriptedCluster cluster, String warning, int... sick) {
+        var expected = IntStream.of(sick).sorted()
+                .mapToObj(node -> "n" + (node + 1) + ": " + warning).toList();
+        for (var node : cluster.nodes) {
+            var all = new CompletableFuture<List<String>>();
+            node.onLoop(it -> all.complete(it.store().cluster().warnings()));
+            cluster.await("the node answers", all::isDone);
+            var found = all.join().stream().filter(it -> it.endsWith(warning)).sorted().toList();
+            cluster.expect(expected + " are among " + all.join(), found.equals(expected));
+        }
+    }
+}
