@@ -70,7 +70,8 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new PeerMessage.Report(4, new PeerMessage.MarkerChecksum(AT, checksum)),
                 new PeerMessage.Health(20, true, true),
                 new PeerMessage.Healths(
-                        List.of(new PeerMessage.Seen(MEMBER.id(), 8, Set.of(Trouble.SLOW_DISK), Set.of()))),
+                        List.of(new PeerMessage.Seen(MEMBER.id(), 8, Set.of(Trouble.SLOW_DISK),
+                                Set.of()))),
                 new PeerMessage.Ping(1), new PeerMessage.Pong(1, PeerMessage.Vitals.NONE),
                 new PeerMessage.CorruptionReport(MEMBER.id()),
                 new PeerMessage.SnapshotRequest(1, 2),

@@ -219,8 +219,8 @@ final class NodeWiring {
     /// Whether half of the time has passed after which a stalled disk stops the node. The node
     /// serves through a shorter stall, and load balancers get the other half to move its clients.
     boolean isDiskStalled() {
-        return !logWriter.isFull() && logWriter.unsyncedNanos(loop.nanoTime())
-                >= settings.cluster().diskTimeout().toNanos() / 2;
+        return !logWriter.isFull() && logWriter
+                .unsyncedNanos(loop.nanoTime()) >= settings.cluster().diskTimeout().toNanos() / 2;
     }
 
     boolean executesOnLeader() {
