@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.List;
 import org.bellwether.api.Limits;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,7 +68,13 @@ class BlockingTest extends BlockingContract {
     @Test
     @Tag("long")
     void formerLeaderThatFindsNoLeader_closesWithoutAnError() throws Exception {
-        try (var own = new FakeNode(); var waiter = own.connect(); var idle = own.connect()) {
+        try (var own = new FakeNode();
+                var waiter = own.connect();
+                var idle = own.connect();
+                var subscriber = own.connect();
+                var ofSentinel = own.connect()) {
+            subscriber.say("SUBSCRIBE results");
+            ofSentinel.say("SUBSCRIBE +switch-master");
             waiter.line("BLPOP q 0");
             FakeNode.await("a blocked client", () -> blockedClients(idle) == 1);
             own.store(store -> {
@@ -77,6 +84,8 @@ class BlockingTest extends BlockingContract {
             });
             waiter.assertEnded();
             idle.assertEnded();
+            subscriber.assertEnded();
+            assertEquals(List.of("pong", ""), ofSentinel.say("PING"));
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import org.bellwether.resp.connection.RespConfig;
 import org.junit.jupiter.api.Test;
@@ -61,11 +62,30 @@ class ReplicationCommandsTest extends CommandFixture {
         });
         assertEquals(1, ((List<?>) client.say("SENTINEL REPLICAS mymaster")).size());
         node.store(it -> it.hasLeader = false);
-        expect(List.of("10.0.0.1", "6400"), "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
+        expect("null array", "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
         var master = client.say("SENTINEL MASTER mymaster").toString();
         assertTrue(master.contains("ip, 10.0.0.1, port, 6400,") && master.contains("s_down"),
                 master);
         assertEquals(1, ((List<?>) client.say("SENTINEL REPLICAS mymaster")).size());
+    }
+
+    /// The node may be cut off, so its clients must ask the next Sentinel.
+    @Test
+    void nodeWithoutALeaderDirectsNoClient() throws Exception {
+        loseLeadership();
+        node.store(it -> it.hasLeader = false);
+        expect("null array", "SENTINEL get-master-addr-by-name mymaster");
+        for (var question : List.of("MASTERS", "REPLICAS mymaster", "SLAVES mymaster")) {
+            for (var listed : (List<?>) client.say("SENTINEL " + question))
+                assertTrue(listed.toString().contains("s_down"), listed::toString);
+        }
+    }
+
+    @Test
+    void nodeThatHearsNothingFromItsLeaderNamesNoMaster() throws Exception {
+        loseLeadership();
+        node.store(it -> it.toldAgo = Duration.ofSeconds(5));
+        expect("null array", "SENTINEL get-master-addr-by-name mymaster");
     }
 
     @Test

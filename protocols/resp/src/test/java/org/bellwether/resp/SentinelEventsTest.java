@@ -64,8 +64,7 @@ class SentinelEventsTest {
             store.leaderServes = false;
             return true;
         });
-        // Null would mean an unknown master, and clients would give up.
-        expect(List.of("10.0.0.1", "6400"), speaker, "SENTINEL get-master-addr-by-name mymaster");
+        expect("null array", speaker, "SENTINEL get-master-addr-by-name mymaster");
         assertEquals(List.of("slave", "", 0L, "connect"),
                 ((List<?>) speaker.say("ROLE")).subList(0, 4));
         expect(1L, speaker, "PUBLISH mark 1");
@@ -89,7 +88,7 @@ class SentinelEventsTest {
         expect(List.of("10.0.0.2", "6400"), speaker, "SENTINEL get-master-addr-by-name mymaster");
     }
 
-    /// A client may have asked this node before, and been told the wrong address.
+    /// A client may have asked this node before, and been told no address.
     @Test
     void firstLeaderIsPublishedLikeAnyOther() throws Exception {
         var roles = new RespConfig.Roles("cache", false, false);
@@ -97,8 +96,7 @@ class SentinelEventsTest {
                 var client = fresh.connect()) {
             client.say("SUBSCRIBE +switch-master");
             try (var asking = fresh.connect()) {
-                expect(List.of("10.0.0.1", "6400"), asking,
-                        "SENTINEL get-master-addr-by-name cache");
+                expect("null array", asking, "SENTINEL get-master-addr-by-name cache");
             }
             fresh.store(store -> {
                 store.leads = false;

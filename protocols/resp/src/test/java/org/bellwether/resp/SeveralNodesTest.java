@@ -34,6 +34,7 @@ import org.bellwether.resp.connection.RespNode;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -147,6 +148,16 @@ class SeveralNodesTest {
         subscriber.assertEnded();
         worker.close();
         assertEquals(List.of("jobs", "one"), client.say("BRPOP jobs 20"));
+    }
+
+    @Test
+    @Tag("integration")
+    @Timeout(50)
+    void aCutOffLeaderDisconnectsAWorkerWhosePopCannotCommit() throws IOException {
+        pushJob();
+        leader.transport.isolated = true;
+        client.line("BRPOP jobs 0").assertEnded();
+        assertEquals(List.of("jobs", "one"), connect(replica).say("BRPOP jobs 0"));
     }
 
     private void pushJob() throws IOException {

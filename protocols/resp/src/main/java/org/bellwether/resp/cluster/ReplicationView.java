@@ -52,8 +52,13 @@ public record ReplicationView(NodeView node, ClusterView cluster, boolean forClu
                 .findFirst().orElse(null);
     }
 
-    /// The node that clients of Sentinel are told: the leader, or the last one. A node that has never seen a leader names
-    /// itself, because clients give up if there is no master.
+    /// Whether this node can direct Sentinel clients. Otherwise it may be cut off, and they must
+    /// ask another node. A learner never campaigns, so only the silence of its leader shows that.
+    boolean knowsLeader() {
+        return leader() != null && (node.leads() || cluster.toldAgo().compareTo(ELECTION) < 0);
+    }
+
+    /// The node that a Sentinel describes as the master: the leader, the last one, or this node.
     Member master() {
         var latest = latestLeader();
         return latest == null ? node.self() : latest;

@@ -92,7 +92,7 @@ public final class SentinelCommands {
     private static void masterAddress(Session session, Arguments arguments, ReplyWriter out) {
         session.server().addMasterName(masterName(arguments), session);
         var nodes = ReplicationView.asSeenBy(session.server());
-        var address = nodes.addressOrNull(nodes.master());
+        var address = nodes.knowsLeader() ? nodes.leaderAddress() : null;
         if (address == null) {
             out.nullArray();
             return;
@@ -123,9 +123,11 @@ public final class SentinelCommands {
     private static void replicas(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = ReplicationView.asSeenBy(session.server());
         var others = nodes.without(nodes.master());
+        boolean isInformed = nodes.knowsLeader()
+                || isElecting(session.server()) && nodes.leader() == null;
         out.array(others.size());
         for (var peer : others)
-            write(replica(nodes, peer), out);
+            write(replica(nodes, peer, isInformed && nodes.isOnline(peer)), out);
     }
 
     /// Lists the other nodes that have an address for Redis clients.
@@ -182,7 +184,7 @@ public final class SentinelCommands {
                 .filter(peer -> nodes.addressOrNull(peer.member()) != null).count();
         int voters = (int) nodes.cluster().members().stream()
                 .filter(peer -> peer.member().voter()).count();
-        fields.addAll(List.of("flags", nodes.leader() == null ? "master,s_down,o_down" : "master",
+        fields.addAll(List.of("flags", nodes.knowsLeader() ? "master" : "master,s_down,o_down",
                 "role-reported", "master",
                 "config-epoch", Long.toString(nodes.cluster().term()),
                 "num-slaves", Integer.toString(nodes.without(master).size()),
@@ -191,12 +193,12 @@ public final class SentinelCommands {
         return fields;
     }
 
-    private static List<String> replica(ReplicationView nodes, ClusterView.Peer peer) {
+    private static List<String> replica(ReplicationView nodes, ClusterView.Peer peer,
+            boolean online) {
         var address = nodes.address(peer);
         var fields = fields(address.toString(), address, peer.member());
         var known = nodes.addressOrNull(nodes.master());
         var master = known == null ? UNKNOWN : known;
-        boolean online = nodes.isOnline(peer);
         fields.addAll(List.of("flags", flags("slave", online),
                 "last-ok-ping-reply", millisSinceHeard(peer), "last-ping-reply",
                 millisSinceHeard(peer),

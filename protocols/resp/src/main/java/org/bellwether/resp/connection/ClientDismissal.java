@@ -6,7 +6,7 @@ import org.bellwether.api.NodeView;
 import org.bellwether.frontend.connections.ClientPort;
 
 /// Closes the connections of one port when their clients must continue with another node.
-/// Subscribers stay, because they are told of a new leader.
+/// Subscribers stay while they get their messages, one of which may name the new leader.
 ///
 /// RESP cannot announce a close, so a request that crosses it fails. A node that stops or leaves
 /// therefore picks the moment: a blocking command, after which every worker connects again, or a
@@ -101,6 +101,12 @@ public final class ClientDismissal {
         if (!hasLed || leaderlessNanos < LEADERLESS_MAX.toNanos()) return;
         hasLed = false;
         dismiss(_ -> true);
+        for (var connection : port.connections()) {
+            var subscriptions = connection.session().subscriptions();
+            if (!subscriptions.isEmpty()) subscriptions.onGap(true);
+            // The outcome of a pop in progress may stay unknown until the partition ends.
+            if (connection.pops().hasBlockingPop()) connection.close();
+        }
     }
 
     private void dismiss(Predicate<RespConnection> isDue) {

@@ -60,6 +60,11 @@ final class ConnectionPops {
         return recipient != null;
     }
 
+    /// Whether a blocking pop is running whose elements return if the connection closes.
+    boolean hasBlockingPop() {
+        return running.keySet().stream().anyMatch(RespRequest::blocks);
+    }
+
     void onRequest(RespRequest request) {
         boolean overlaps = !running.isEmpty() || hasWritten();
         if (recipient != null && isPop(request)) recipient.onNextPop(overlaps);
