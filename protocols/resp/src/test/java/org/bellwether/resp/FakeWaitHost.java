@@ -44,6 +44,11 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     }
 
     @Override
+    public boolean holdsBackWrites(long term) {
+        return false;
+    }
+
+    @Override
     public boolean acceptsWrites() {
         return true;
     }

@@ -39,6 +39,11 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     }
 
     @Override
+    public boolean holdsBackWrites(long term) {
+        return writes.areHeldBack(term);
+    }
+
+    @Override
     public boolean acceptsWrites() {
         var raft = context.raft();
         var leading = terms.leading();

@@ -114,8 +114,10 @@ class WaitsTest {
     }
 
     private LocalCluster start() throws Exception {
+        // A busy machine must not change the order of the calls.
+        var patient = ClusterConfig.DEFAULT.withOfferTimeout(Duration.ofMinutes(1));
         // Markers would be entries that no call has caused.
-        var cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
+        var cluster = new LocalCluster(folder, RedisCommands.ALL, 3, patient,
                 MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ZERO), RulesVersion.NEWEST);
         push(cluster.leader(), 1);
         for (var node : cluster.nodes())

@@ -13,11 +13,18 @@ import org.bellwether.raft.RaftConfig;
 /// @param diskTimeout     a node stops if its disk does not answer for this long
 /// @param deadAfter       the leader replaces a voter that was silent for this long, if a learner
 ///                        has caught up; zero for never
+/// @param offerTimeout    blocking calls wait this long for the node of an older call (ADR 17)
 public record ClusterConfig(Duration tick, Duration heartbeat, Duration electionTimeout,
-        Duration hintMax, Duration diskTimeout, Duration deadAfter) {
+        Duration hintMax, Duration diskTimeout, Duration deadAfter, Duration offerTimeout) {
     public static final ClusterConfig DEFAULT = new ClusterConfig(Duration.ofMillis(10),
             Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofMillis(50),
             Duration.ofSeconds(20), Duration.ofMinutes(10));
+
+    public ClusterConfig(Duration tick, Duration heartbeat, Duration electionTimeout,
+            Duration hintMax, Duration diskTimeout, Duration deadAfter) {
+        this(tick, heartbeat, electionTimeout, hintMax, diskTimeout, deadAfter,
+                Duration.ofMillis(50));
+    }
 
     public ClusterConfig {
         require(tick.isPositive(), "tick must be positive");
@@ -35,11 +42,18 @@ public record ClusterConfig(Duration tick, Duration heartbeat, Duration election
     }
 
     public ClusterConfig withDeadAfter(Duration silence) {
-        return new ClusterConfig(tick, heartbeat, electionTimeout, hintMax, diskTimeout, silence);
+        return new ClusterConfig(tick, heartbeat, electionTimeout, hintMax, diskTimeout, silence,
+                offerTimeout);
     }
 
     public ClusterConfig withElectionTimeout(Duration timeout) {
-        return new ClusterConfig(tick, heartbeat, timeout, hintMax, diskTimeout, deadAfter);
+        return new ClusterConfig(tick, heartbeat, timeout, hintMax, diskTimeout, deadAfter,
+                offerTimeout);
+    }
+
+    public ClusterConfig withOfferTimeout(Duration timeout) {
+        return new ClusterConfig(tick, heartbeat, electionTimeout, hintMax, diskTimeout, deadAfter,
+                timeout);
     }
 
     private static void require(boolean holds, String otherwise) {

@@ -132,6 +132,8 @@ final class LeaderSessions {
     void onTick() {
         ticks++;
         if (isServing ? hasLaggingSession : mayServe()) turn.schedule();
+        for (var session : sessions.values())
+            queues.expireOffers(session, parts.offerTicks());
         if (ticks % parts.heartbeatTicks() != 0) return;
         for (var session : List.copyOf(sessions.values())) {
             if (session.isSilentSince(ticks - parts.timeoutTicks())) drop(session.node);
@@ -154,18 +156,17 @@ final class LeaderSessions {
         queues.work(isServing && !awaitsSecurity);
     }
 
-    /// Notes which nodes lack the security settings.
+    /// Notes which nodes lack the security settings, and resumes the calls that may get offers.
     ///
-    /// @return whether all calls wait for such a node, so that they keep their order
+    /// @return whether all calls wait for a node without the settings, to keep their order
     private boolean followSecurity() {
         boolean awaitsNode = false;
         hasLaggingSession = false;
         for (var session : sessions.values()) {
             if (!session.lacksSecurity) session.lacksSecuritySinceTick = ticks;
             session.lacksSecurity = !parts.host().hasLoggedSecurity(session.node);
-            if (!session.lacksSecurity) {
-                queues.resume(session);
-            } else if (!session.calls.isEmpty()) {
+            if (session.getsOffers()) queues.resume(session);
+            if (session.lacksSecurity && !session.calls.isEmpty()) {
                 hasLaggingSession = true;
                 awaitsNode |= ticks - session.lacksSecuritySinceTick < reportTicks();
             }

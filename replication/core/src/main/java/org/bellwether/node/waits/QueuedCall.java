@@ -14,10 +14,12 @@ final class QueuedCall implements Comparable<QueuedCall> {
         ARRIVED,
         /// The call is in the queues of all its keys.
         WAITING,
-        /// The call is in no queue until its node has the security settings.
+        /// The call is in no queue until its node has the security settings, and is not late.
         SUSPENDED,
         /// An element is reserved, and the call's node has not accepted the offer yet.
         OFFERED,
+        /// The offer is open, but its element is free for other calls, because the node is late.
+        WITHDRAWN,
         /// The call waits for the acceptances of older calls on the same key.
         ACCEPTED,
         /// The call is a write that has no outcome yet.
@@ -39,14 +41,16 @@ final class QueuedCall implements Comparable<QueuedCall> {
     boolean hasAcceptedEarly;
     /// One for each key; empty until the leader has looked at the keys.
     List<KeyQueue> queues = List.of();
-    /// Null in the states before [State#OFFERED].
+    /// Null unless the call is offered, accepted or running.
     @Nullable
     Reservation reservation;
     /// The version of the security settings at the time of the offer.
     long securityVersion;
+    long offeredTick;
 
     /// @param call the call for the keys from which it may take
-    record Reservation(KeyQueue queue, WaitingCall call, long tick) {}
+    /// @param number rises with each offer
+    record Reservation(KeyQueue queue, WaitingCall call, long number) {}
 
     QueuedCall(SessionFromNode session, WaitRequest.Enter enter, WaitingCall call, WaitPlace place,
             long serial) {

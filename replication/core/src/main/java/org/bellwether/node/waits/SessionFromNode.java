@@ -20,6 +20,8 @@ final class SessionFromNode {
     long lacksSecuritySinceTick;
     long nextSequence;
     long heardTick;
+    /// How long the node took for its last acceptance.
+    long answerTicks;
     /// Whether all calls have entered that the node had at the start of the session.
     boolean isComplete;
     boolean isDropped;
@@ -32,11 +34,20 @@ final class SessionFromNode {
         this.wantsReceipts = wantsReceipts;
     }
 
+    /// Whether the node has yet to answer an offer that was withdrawn.
+    boolean isLate() {
+        return !openOffers.isEmpty() && openOffers.getFirst().state == QueuedCall.State.WITHDRAWN;
+    }
+
+    boolean getsOffers() {
+        return !lacksSecurity && !isLate();
+    }
+
     /// Whether the node keeps other calls waiting, or would do so.
     ///
     /// @param tick the last one that is too long ago
     boolean isSilentSince(long tick) {
         return (!calls.isEmpty() || !isComplete) && heardTick <= tick
-                || !openOffers.isEmpty() && openOffers.getFirst().reservation().tick() <= tick;
+                || !openOffers.isEmpty() && openOffers.getFirst().offeredTick <= tick;
     }
 }

@@ -20,7 +20,8 @@ final class SessionToLeader {
     final boolean hasReceipts;
     /// The calls that have not entered yet, oldest first.
     final SequencedSet<PendingPop> unsent;
-    /// The offers that wait until this node has applied a version of the security settings.
+    /// The offers that wait until this node can write, and has applied a version of the security
+    /// settings.
     final Map<PendingPop, Long> heldOffers = new LinkedHashMap<>();
     private List<WaitRequest> requests = new ArrayList<>();
     private long sequence;

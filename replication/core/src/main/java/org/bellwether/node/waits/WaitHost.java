@@ -22,6 +22,9 @@ public interface WaitHost {
     /// Whether this node leads, and has applied all entries of earlier terms.
     boolean acceptsWrites();
 
+    /// Whether this node's writes to the leader of a term wait for earlier ones that are in doubt.
+    boolean holdsBackWrites(long term);
+
     /// Returns the other members to which there is a link.
     List<NodeId> linkedPeers();
 

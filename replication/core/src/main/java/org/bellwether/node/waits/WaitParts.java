@@ -23,6 +23,10 @@ public record WaitParts(NodeId self, WaitHost host, Loop loop, Machine machine,
         return config.ticks(config.electionTimeout());
     }
 
+    int offerTicks() {
+        return config.ticks(config.offerTimeout());
+    }
+
     int heartbeatTicks() {
         return config.ticks(config.heartbeat());
     }

@@ -60,6 +60,7 @@ final class WaitQueues {
     private long heldBytes;
     /// Total size of the calls that have a reservation.
     private long servedBytes;
+    private long offers;
 
     WaitQueues(WaitParts parts, WaitTurn turn, ReplyOutbox outbox, LongSupplier ticks) {
         this.host = parts.host();
@@ -93,10 +94,20 @@ final class WaitQueues {
     }
 
     void accept(QueuedCall call) {
-        if (call.state != State.OFFERED) return;
+        if (!call.session.openOffers.remove(call)) return;
+        call.session.answerTicks = ticks.getAsLong() - call.offeredTick;
+        if (call.state == State.WITHDRAWN) {
+            requeue(call);
+        } else {
+            markAccepted(call);
+        }
+    }
+
+    private void markAccepted(QueuedCall call) {
+        var queue = call.reservation().queue();
         call.state = State.ACCEPTED;
-        call.session.openOffers.remove(call);
-        startable.add(call.reservation().queue());
+        queue.offered.add(call);
+        startable.add(queue);
     }
 
     void leave(QueuedCall call) {
@@ -125,6 +136,7 @@ final class WaitQueues {
     private void remove(QueuedCall call) {
         if (call.state == State.ARRIVED) arrived.remove(call);
         if (call.state == State.SUSPENDED) call.session.suspended.remove(call);
+        call.session.openOffers.remove(call);
         release(call);
         heldBytes -= call.heldBytes;
         for (var queue : call.queues) {
@@ -146,14 +158,10 @@ final class WaitQueues {
     private void release(QueuedCall call) {
         if (call.reservation == null) return;
         var queue = call.reservation.queue();
+        if (queue.offered.remove(call)) startable.add(queue);
         call.reservation = null;
         queue.reserved -= call.count;
         servedBytes -= call.heldBytes;
-        call.session.openOffers.remove(call);
-        if (call.state != State.RUNNING) {
-            queue.offered.remove(call);
-            startable.add(queue);
-        }
         mark(queue);
         turn.schedule();
     }
@@ -254,10 +262,10 @@ final class WaitQueues {
             var call = queue.waiting.first();
             if (last != null && call.compareTo(last) > 0) break;
             if (!mayOffer() || call != last && !turn.hasTime()) return false;
-            if (call.session.lacksSecurity) {
-                suspend(call);
-            } else {
+            if (call.session.getsOffers()) {
                 offer(call, queue);
+            } else {
+                suspend(call);
             }
         }
         return true;
@@ -270,18 +278,43 @@ final class WaitQueues {
                 at -> at == position || call.isNew && isFreeFor(call, call.queues.get(at)));
         for (var queue : call.queues)
             queue.waiting.remove(call);
-        call.reservation = new QueuedCall.Reservation(from, narrowed, ticks.getAsLong());
+        call.reservation = new QueuedCall.Reservation(from, narrowed, offers++);
+        call.offeredTick = ticks.getAsLong();
         call.securityVersion = host.appliedSecurityVersion();
         from.reserved += call.count;
-        from.offered.addLast(call);
+        from.offered.add(call);
         servedBytes += call.heldBytes;
         call.state = State.OFFERED;
         if (call.hasAcceptedEarly) {
             call.hasAcceptedEarly = false;
-            accept(call);
+            markAccepted(call);
         } else {
             call.session.openOffers.add(call);
             outbox.add(call.session, new WaitReply.Offer(call.id));
+        }
+    }
+
+    /// Lets younger calls pass the overdue offers of a node. Their elements stay reserved for two
+    /// more of that node's round trips, because a distant node would otherwise never get one.
+    void expireOffers(SessionFromNode session, int timeoutTicks) {
+        if (session.isLate()) return;
+        for (var call : session.openOffers) {
+            long overdueTicks = ticks.getAsLong() - call.offeredTick - timeoutTicks;
+            if (overdueTicks <= 0) return;
+            if (overdueTicks > 2 * session.answerTicks) {
+                withdrawOffers(session);
+                return;
+            }
+            var queue = call.reservation().queue();
+            if (queue.offered.remove(call) && startable.add(queue)) turn.schedule();
+        }
+    }
+
+    /// The younger offers are withdrawn too, so that the calls of one node keep their order.
+    private void withdrawOffers(SessionFromNode session) {
+        for (var call : session.openOffers) {
+            release(call);
+            call.state = State.WITHDRAWN;
         }
     }
 
@@ -296,7 +329,7 @@ final class WaitQueues {
     private void startAccepted() {
         while (!startable.isEmpty() && turn.hasTime()) {
             var queue = startable.getFirst();
-            var call = queue.offered.peekFirst();
+            var call = queue.offered.isEmpty() ? null : queue.offered.first();
             if (call == null || call.state != State.ACCEPTED) {
                 startable.removeFirst();
                 continue;

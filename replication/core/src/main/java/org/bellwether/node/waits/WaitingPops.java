@@ -59,7 +59,7 @@ final class WaitingPops {
         pops.put(pop.id, pop);
         var current = session;
         if (current != null && current.unsent.isEmpty() && current.hasRoom()) {
-            if (hasSupply(call)) accept(pop, current);
+            if (mayAccept(current) && hasSupply(call)) accept(pop, current);
             current.enter(pop, registry.nowNanos());
         } else if (current != null) {
             current.unsent.add(pop);
@@ -67,6 +67,12 @@ final class WaitingPops {
         if (!pop.hasAccepted()) checks.add(pop);
         turn.schedule();
         return pop;
+    }
+
+    /// A node that cannot write can confirm no job, and its workers can record none. So it leaves
+    /// the jobs to other nodes: all that it took would run again after its exit.
+    private boolean mayAccept(SessionToLeader in) {
+        return !parts.host().holdsBackWrites(in.leader.term());
     }
 
     private void accept(PendingPop pop, SessionToLeader in) {
@@ -206,7 +212,7 @@ final class WaitingPops {
     private void offered(@Nullable PendingPop pop) {
         if (pop == null || pop.hasAccepted() || session == null || pop.session != session) return;
         long version = parts.host().loggedSecurityVersion();
-        if (version > parts.host().appliedSecurityVersion()) {
+        if (version > parts.host().appliedSecurityVersion() || !mayAccept(session)) {
             session.heldOffers.put(pop, version);
         } else {
             acceptOffer(pop, session);
@@ -219,6 +225,7 @@ final class WaitingPops {
     }
 
     private void acceptHeldOffers(SessionToLeader in) {
+        if (!mayAccept(in)) return;
         for (var offers = in.heldOffers.entrySet().iterator(); offers.hasNext();) {
             var offer = offers.next();
             if (offer.getValue() > parts.host().appliedSecurityVersion()) return;

@@ -19,10 +19,12 @@
 /// ```
 /// ARRIVED   → WAITING    the leader puts the call into the queues of its keys
 /// WAITING   → OFFERED    it is the oldest call for an element that is not reserved
-/// WAITING   → SUSPENDED  it would get an offer, but its node lacks the security settings
-/// SUSPENDED → ARRIVED    its node has these settings
+/// WAITING   → SUSPENDED  it would get an offer, but its node is late or lacks security settings
+/// SUSPENDED → ARRIVED    its node has answered its offers, and has these settings
 /// OFFERED   → ACCEPTED   the call accepts the offer
-/// ACCEPTED  → RUNNING    no older offer for the key is open, so the pop becomes a write
+/// OFFERED   → WITHDRAWN  its node is late, so the element is free for other calls
+/// WITHDRAWN → ARRIVED    the call accepts after all; it keeps its place
+/// ACCEPTED  → RUNNING    older offers for the key are answered or overdue; the pop becomes a write
 /// ACCEPTED  → ARRIVED    the security settings have changed since the offer
 /// RUNNING   → ARRIVED    the pop has taken nothing; the call keeps its place
 /// RUNNING   → removed    the pop has its outcome

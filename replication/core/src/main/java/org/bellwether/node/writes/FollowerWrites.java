@@ -28,7 +28,7 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
     }
 
     /// Whether earlier writes may still return to the inbox. Later ones must not overtake them.
-    private boolean awaitsEarlierWrites(long term) {
+    boolean awaitsEarlierWrites(long term) {
         boolean isInDoubt = parts.sent().hasFencedForwards() || stages.hasExecutedCallers();
         return parts.order().holdsBack(term) || (isInDoubt && parts.order().holdsBackInDoubt());
     }

@@ -65,6 +65,11 @@ public final class Writes {
         return !stages.inbox.isEmpty() || role.execution().state().isBusy();
     }
 
+    /// Whether this follower forwards no write until its earlier ones are decided.
+    public boolean areHeldBack(long term) {
+        return role instanceof FollowerWrites follower && follower.awaitsEarlierWrites(term);
+    }
+
     /// Estimates the memory of the waiting and the executed writes.
     public long heapBytes() {
         return stages.inbox.encodedBytes() + stages.forwarded.unansweredBytes()
