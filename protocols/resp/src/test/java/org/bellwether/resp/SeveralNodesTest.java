@@ -25,6 +25,7 @@ import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.redis.RedisCommands;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Clients of different nodes see what the clients of one Redis would, or lose their connection.
 @Timeout(120)
 class SeveralNodesTest {
+    /// Marks a test that waits for an election timeout.
+    private static final String ELECTS = "elects";
     private static final String PUBLISH_IN_LOG = "redis.call('publish', 'news', 'logged')";
 
     private final EventLoops loops = EventLoops.open("resp-test", 1, EventLoops.Kind.NIO);
@@ -56,10 +60,11 @@ class SeveralNodesTest {
     private RespClient client;
 
     @BeforeEach
-    void start(@TempDir Path dir) throws Exception {
+    void start(@TempDir Path dir, TestInfo test) throws Exception {
+        var config = test.getTags().contains(ELECTS) ? ClusterConfig.DEFAULT : LocalCluster.STEADY;
         var compactsEarly = new MaintenanceConfig(256 << 10, Duration.ofMillis(200), 0,
                 Duration.ZERO, 64 << 20, Duration.ofSeconds(1), 64 << 10, 0);
-        cluster = new LocalCluster(dir, RedisCommands.ALL, 3, LocalCluster.STEADY, compactsEarly,
+        cluster = new LocalCluster(dir, RedisCommands.ALL, 3, config, compactsEarly,
                 RulesVersion.NEWEST, _ -> new ThreadLoop(loops.next()));
         cluster.awaitReady();
         for (var node : cluster.nodes()) {
@@ -152,6 +157,7 @@ class SeveralNodesTest {
 
     @Test
     @Tag("integration")
+    @Tag(ELECTS)
     @Timeout(50)
     void aCutOffLeaderDisconnectsAWorkerWhosePopCannotCommit() throws IOException {
         pushJob();
