@@ -54,6 +54,11 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     }
 
     @Override
+    public Duration silence(NodeId peer) {
+        return Duration.ZERO;
+    }
+
+    @Override
     public List<NodeId> linkedPeers() {
         return List.of();
     }

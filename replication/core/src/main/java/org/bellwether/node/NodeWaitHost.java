@@ -51,6 +51,11 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     }
 
     @Override
+    public Duration silence(NodeId peer) {
+        return cluster.silence(peer);
+    }
+
+    @Override
     public List<NodeId> linkedPeers() {
         var raft = context.raft();
         return raft == null

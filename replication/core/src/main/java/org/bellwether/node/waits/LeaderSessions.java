@@ -24,6 +24,7 @@ final class LeaderSessions {
     private static final int REPORT_HEARTBEATS = 3;
 
     final long term;
+    private final @Nullable NodeId formerLeader;
     private final WaitParts parts;
     private final WaitTurn turn;
     private final ReplyOutbox outbox;
@@ -37,8 +38,10 @@ final class LeaderSessions {
     private long ticks;
     private long serial;
 
-    LeaderSessions(WaitParts parts, WaitTurn turn, ReplyOutbox outbox, long term) {
+    LeaderSessions(WaitParts parts, WaitTurn turn, ReplyOutbox outbox, long term,
+            @Nullable NodeId formerLeader) {
         this.term = term;
+        this.formerLeader = formerLeader;
         this.parts = parts;
         this.turn = turn;
         this.outbox = outbox;
@@ -147,7 +150,15 @@ final class LeaderSessions {
         }
         return ticks >= reportTicks()
                 || sessions.containsKey(parts.self())
-                        && sessions.keySet().containsAll(parts.host().linkedPeers());
+                        && parts.host().linkedPeers().stream().noneMatch(this::awaitsReportOf);
+    }
+
+    /// The silence of the former leader before the election counts as waiting for it. Other nodes
+    /// may just have had nothing to send.
+    private boolean awaitsReportOf(NodeId peer) {
+        if (sessions.containsKey(peer)) return false;
+        var timeout = parts.config().heartbeat().multipliedBy(REPORT_HEARTBEATS);
+        return !peer.equals(formerLeader) || parts.host().silence(peer).compareTo(timeout) < 0;
     }
 
     void work() {

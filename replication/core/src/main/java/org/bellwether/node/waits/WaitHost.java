@@ -28,6 +28,9 @@ public interface WaitHost {
     /// Returns the other members to which there is a link.
     List<NodeId> linkedPeers();
 
+    /// Returns the time since the last message from this peer.
+    Duration silence(NodeId peer);
+
     /// Returns the version of the security settings that this node has applied.
     long appliedSecurityVersion();
 

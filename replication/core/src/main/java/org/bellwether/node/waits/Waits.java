@@ -27,6 +27,7 @@ public final class Waits {
     private final ReplyOutbox outbox;
     /// Null unless this node leads.
     private @Nullable LeaderSessions leading;
+    private @Nullable NodeId lastLeader;
     private boolean isClosed;
 
     public Waits(WaitParts parts) {
@@ -75,7 +76,8 @@ public final class Waits {
             leading = null;
         }
         if (leader != null && leads && leading == null)
-            leading = new LeaderSessions(parts, turn, outbox, leader.term());
+            leading = new LeaderSessions(parts, turn, outbox, leader.term(), lastLeader);
+        if (leader != null) lastLeader = leader.node();
         return leader;
     }
 
