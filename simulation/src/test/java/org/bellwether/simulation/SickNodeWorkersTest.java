@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
@@ -87,7 +88,7 @@ class SickNodeWorkersTest {
             int leader = cluster.awaitLeaderBut(old);
             cluster.network.unblockAll();
             cluster.await("the former leader follows",
-                    () -> cluster.node(leader).id().equals(cluster.raft(old).leader()));
+                    () -> Objects.equals(cluster.node(leader).id(), cluster.raft(old).leader()));
             var worker = block(cluster, old);
             cluster.pass(DELAY_MAX);
             cluster.expect("the write is still in doubt", !inDoubt.isDone());
