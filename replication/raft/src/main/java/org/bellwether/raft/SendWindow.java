@@ -27,7 +27,7 @@ final class SendWindow {
     }
 
     boolean hasRoom() {
-        long appends = inFlight.size() + unsynced.size();
+        long appends = (long) inFlight.size() + unsynced.size();
         return appends < appendsMax || inFlight.size() < appendsMax
                 && bytes + appends * APPEND_OVERHEAD_BYTES < bytesMax;
     }
