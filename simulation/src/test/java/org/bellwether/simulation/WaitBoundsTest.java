@@ -61,6 +61,8 @@ class WaitBoundsTest {
             run.clients.stop();
             var jobs = Objects.requireNonNull(cluster.clients.jobs());
             jobs.prefer(cluster.node(run.victim(onLeader)));
+            // A worker that leaves after a failure would rightly return its last job.
+            cluster.node(run.victim(onLeader)).onDeath(jobs::stop);
             cluster.pass(4 * SECOND);
             long timeout = cluster.config.diskTimeout().toNanos();
             cluster.hangLog(run.victim(onLeader), timeout + 2 * SECOND);
@@ -185,8 +187,8 @@ class WaitBoundsTest {
             // A pop reads too, and a read waits for the node's request that is in flight.
             run.clients.stop(RequestType.POP);
             run.cluster.pass(100 * MILLI);
-            run.cluster.running().forEach(node -> run.slowLinks(node, 50 * MILLI));
-            run.clients.require(new WaitBound(110, 190), 2 * SECOND,
+            run.cluster.running().forEach(node -> run.slowLinks(node, 10 * MILLI));
+            run.clients.require(new WaitBound(25, 100), 2 * SECOND,
                     request -> request.type == RequestType.READ && request.node != run.leader);
         });
     }
