@@ -118,11 +118,12 @@ final class Leader implements Role {
         }
     }
 
-    /// The offer is also a probe: the follower answers when its log has reached the base.
+    /// The offer is also a probe: the follower answers when its log has reached the base. Only
+    /// that answer ends the probing, because it tells how many later entries the snapshot covers.
     private void offerSnapshot(Progress follower) {
         follower.probeFrom(follower.match + 1);
         core.out.send(follower.peer, new Message.SnapshotOffer(core.term(), core.log.base()));
-        follower.sent(new SentAppend(core.log.base().index(), 0));
+        follower.awaitReply();
     }
 
     /// A probe is sent even if it has no entries: it asks up to where the logs are equal.

@@ -34,7 +34,7 @@ final class Progress {
     private boolean probeIsOld;
     /// Entries are being read from the log on disk.
     boolean fetching;
-    /// The probe that begins at `next`; null if none was sent.
+    /// The append that probes from `next`; null if none was sent.
     private @Nullable SentAppend probe;
 
     /// Ticks since the last message of the current term.
@@ -74,9 +74,13 @@ final class Progress {
             advancePast(append);
         } else {
             probe = append;
-            waiting = true;
-            probeIsOld = false;
+            awaitReply();
         }
+    }
+
+    void awaitReply() {
+        waiting = true;
+        probeIsOld = false;
     }
 
     private void advancePast(SentAppend append) {

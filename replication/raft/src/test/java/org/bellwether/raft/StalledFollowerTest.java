@@ -124,6 +124,24 @@ class StalledFollowerTest {
     }
 
     @Test
+    void entriesOfAnInstalledSnapshotAreNotSentAgain() {
+        cores.crash(stalled);
+        write(30, "a");
+        leader.compact(10);
+        stalled.diskWaits = false;
+        cores.restart(stalled);
+        cores.crash(cores.n(2));
+        cores.run(HEARTBEAT);
+        stalled.install(leader.applied);
+        leader.read();
+        cores.settle(packet -> !(packet.message() instanceof Message.Append append)
+                || append.entries().isEmpty());
+        assertEquals(0, cores.wire.stream().filter(packet -> packet.to() == stalled).count());
+        cores.run(2 * HEARTBEAT);
+        assertEquals(leader.raft().last().index(), match());
+    }
+
+    @Test
     void postponedAppendsHoldTheLeaderBackAndCommitOnArrival() {
         for (int i = 0; i < 20; i++) {
             leader.propose("a");
