@@ -85,6 +85,9 @@ class ReplicationCommandsTest extends CommandFixture {
     void nodeThatHearsNothingFromItsLeaderNamesNoMaster() throws Exception {
         loseLeadership();
         node.store(it -> it.toldAgo = Duration.ofSeconds(5));
+        // After a long election, the new leader serves before its first status arrives.
+        expect(List.of("10.0.0.2", "6400"), "SENTINEL get-master-addr-by-name mymaster");
+        node.store(it -> it.silent.add(2));
         expect("null array", "SENTINEL get-master-addr-by-name mymaster");
     }
 

@@ -55,7 +55,10 @@ public record ReplicationView(NodeView node, ClusterView cluster, boolean forClu
     /// Whether this node can direct Sentinel clients. Otherwise it may be cut off, and they must
     /// ask another node. A learner never campaigns, so only the silence of its leader shows that.
     boolean knowsLeader() {
-        return leader() != null && (node.leads() || cluster.toldAgo().compareTo(ELECTION) < 0);
+        var leader = leader();
+        return leader != null && cluster.members().stream()
+                .anyMatch(peer -> peer.member().id().equals(leader.id())
+                        && peer.sinceHeard() != null && peer.sinceHeard().compareTo(ELECTION) < 0);
     }
 
     /// The node that a Sentinel describes as the master: the leader, the last one, or this node.
