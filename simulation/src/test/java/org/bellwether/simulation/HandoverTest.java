@@ -5,13 +5,14 @@ import static org.bellwether.simulation.World.MILLI;
 import static org.bellwether.simulation.World.SECOND;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeyValueStore;
 import org.bellwether.simulation.Scenario.Option;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,9 @@ class HandoverTest {
             work(cluster, 8);
             expectFastWrite(cluster, 0);
             cluster.expect("another node leads", !cluster.node(PREFERRED).leads());
+            var events = ask(cluster, PREFERRED, store -> store.events(0));
+            cluster.expect("an event gives the reason", events.stream().anyMatch(event -> event
+                    .text().matches("n3 hands leadership over to n., because " + fault.warning)));
             expectNoElection(cluster, 25);
             expectNamed(cluster, fault.warning, PREFERRED);
             fault.set(cluster, PREFERRED, 0);
@@ -105,13 +109,39 @@ class HandoverTest {
 
     @Test
     void aBusyLoopIsNoSlowLink() {
+        play(scenario(cluster -> expectNoElectionWhileBusy(cluster, cluster.awaitLeader(), 12)));
+    }
+
+    @Test
+    void aBusyReplicaDoesNotSeemNearerThanTheLeader() {
         play(scenario(cluster -> {
+            work(cluster, 2);
+            cluster.running().forEach(node -> Fault.LINKS.set(cluster, node, 120 * MILLI));
+            expectNoElectionWhileBusy(cluster, cluster.after(cluster.awaitLeader()), 12);
+        }));
+    }
+
+    @Test
+    void aBusyReplicaDoesNotSeemToReachADeadOne() {
+        play(scenario(cluster -> {
+            work(cluster, 2);
+            int busy = cluster.after(cluster.awaitLeader());
+            cluster.stop(cluster.after(busy));
+            expectNoElectionWhileBusy(cluster, busy, 6);
+        }));
+    }
+
+    /// Redelivery takes that as the sign that the node's clients fail.
+    @Test
+    void aReplicaSeesThatAnotherIsSilentForTheLeader() {
+        play(scenario(cluster -> {
+            work(cluster, 2);
             int leader = cluster.awaitLeader();
-            for (int turn = 0; turn < 200; turn++) {
-                cluster.node(leader).stopFor(60 * MILLI);
-                cluster.pass(60 * MILLI + 200 * World.MICRO);
-                cluster.expect("the leader stays", cluster.node(leader).leads());
-            }
+            int cut = cluster.after(leader);
+            cluster.network.block(cut, leader);
+            cluster.pass(2_300 * MILLI);
+            var members = ask(cluster, cluster.after(cut), store -> store.cluster().members());
+            cluster.expect("a node is down", members.stream().anyMatch(peer -> !peer.isUp()));
         }));
     }
 
@@ -172,16 +202,30 @@ class HandoverTest {
         cluster.expect("the leader stays", leader.leads() && leader.term() == term);
     }
 
+    private static void expectNoElectionWhileBusy(ScriptedCluster cluster, int busy, int seconds) {
+        var leader = cluster.node(cluster.awaitLeader());
+        for (long nanos = 0; nanos < seconds * SECOND; nanos += 60 * MILLI) {
+            cluster.node(busy).stopFor(60 * MILLI);
+            cluster.pass(60 * MILLI + 200 * World.MICRO);
+            cluster.expect("the leader stays", leader.leads());
+        }
+    }
+
+    private static <T> T ask(ScriptedCluster cluster, int node, Function<KeyValueStore, T> query) {
+        var answer = new CompletableFuture<T>();
+        cluster.node(node).onLoop(it -> answer.complete(query.apply(it.store())));
+        cluster.await("the node answers", answer::isDone);
+        return answer.join();
+    }
+
     /// Expects that every node gives this warning for exactly the sick nodes.
     private static void expectNamed(ScriptedCluster cluster, String warning, int... sick) {
         var expected = IntStream.of(sick).sorted()
                 .mapToObj(node -> "n" + (node + 1) + ": " + warning).toList();
-        for (var node : cluster.nodes) {
-            var all = new CompletableFuture<List<String>>();
-            node.onLoop(it -> all.complete(it.store().cluster().warnings()));
-            cluster.await("the node answers", all::isDone);
-            var found = all.join().stream().filter(it -> it.endsWith(warning)).sorted().toList();
-            cluster.expect(expected + " are among " + all.join(), found.equals(expected));
+        for (int node : cluster.running().toArray()) {
+            var all = ask(cluster, node, store -> store.cluster().warnings());
+            var found = all.stream().filter(it -> it.endsWith(warning)).sorted().toList();
+            cluster.expect(expected + " are among " + all, found.equals(expected));
         }
     }
 }

@@ -29,7 +29,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
-            cluster.heard(from);
+            cluster.heard(from, message);
             switch (message) {
                 case PeerMessage.Consensus(var about) -> driver.received(from, about);
                 case PeerMessage.Forward forward -> writes.received(from, forward);

@@ -63,10 +63,11 @@ public final class ClusterMonitor {
         var lag = new ReplicationLag();
         this.catchUpMonitor = new CatchUpMonitor(maintenance.source(), lag, events);
         var diagnosis = new Diagnosis(settings.cluster().electionTimeout());
-        this.vitals = new VitalsExchange(settings, context, logWriter.recentSyncs(), diagnosis);
+        this.vitals = new VitalsExchange(settings, context, logWriter.recentSyncs(), diagnosis,
+                loop.nanoTime());
         this.health = new NodeHealth(settings, loop, storage, logWriter, lag, diagnosis, context,
                 events);
-        this.relief = new LeaderRelief(settings, context, health, diagnosis);
+        this.relief = new LeaderRelief(settings, context, health, diagnosis, events);
         this.views = new ClusterViewBuilder(self, settings.cluster().tick(), links, catchUpMonitor,
                 health);
     }
@@ -154,8 +155,10 @@ public final class ClusterMonitor {
 
     // Their condition.
 
-    /// Called for every message from a peer.
-    public void heard(NodeId from) {
+    /// Called for every message from a peer. A replica that has lost the leader serves nobody, so
+    /// its pings must not make it look up.
+    public void heard(NodeId from, PeerMessage message) {
+        if (message instanceof PeerMessage.Ping || message instanceof PeerMessage.Pong) return;
         views.heard(from, loop.nanoTime());
     }
 
@@ -177,7 +180,7 @@ public final class ClusterMonitor {
                 if (isLeader) health.received(from, all);
             }
             case PeerMessage.Ping ping -> vitals.received(from, ping);
-            case PeerMessage.Pong pong -> vitals.received(from, pong);
+            case PeerMessage.Pong pong -> vitals.received(from, pong, loop.nanoTime());
             // From the first release. The sender of a snapshot checks its rows by itself.
             case PeerMessage.CorruptionReport _ -> {
             }

@@ -5,8 +5,11 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.bellwether.api.ClusterView.LinkTrouble;
+import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.NodeId;
 import org.bellwether.transport.PeerMessage.Vitals;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which nodes are clearly worse off than some voter. It only compares, so a cluster whose
 /// nodes are all slow, all far apart, or all miss the same dead node has no sick one. Pure.
@@ -15,13 +18,20 @@ final class Diagnosis {
     private static final long SYNC_MARGIN_MILLIS = 50;
 
     enum Symptom {
-        BROKEN_LINK(2), SLOW_DISK(3), SLOW_LINK(5);
+        /// The node reaches fewer voters.
+        BROKEN_LINK(2, LinkTrouble.BROKEN_LINK.text()),
+        /// Even its fastest sync takes much longer.
+        SLOW_DISK(3, Trouble.SLOW_DISK.text()),
+        /// Its round trip to a majority takes much longer.
+        SLOW_LINK(5, LinkTrouble.SLOW_LINK.text());
 
         /// For how long the symptom must show without a break.
         private final int electionTimeouts;
+        final String text;
 
-        Symptom(int electionTimeouts) {
+        Symptom(int electionTimeouts, String text) {
             this.electionTimeouts = electionTimeouts;
+            this.text = text;
         }
 
         private boolean shows(Vitals node, Vitals other) {
@@ -72,11 +82,13 @@ final class Diagnosis {
                 && updatedNanos - since >= symptom.electionTimeouts * electionTimeoutNanos;
     }
 
-    boolean isSick(NodeId node) {
+    /// Returns a symptom that the node has shown for long enough, or null.
+    @Nullable
+    Symptom symptomOf(NodeId node) {
         for (var symptom : Symptom.values()) {
-            if (has(node, symptom)) return true;
+            if (has(node, symptom)) return symptom;
         }
-        return false;
+        return null;
     }
 
     /// Whether the node answers, and shows not even the beginning of a symptom.

@@ -9,12 +9,15 @@ import org.bellwether.api.Outcome;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Asks for leadership while this node is a healthy preferred leader, and the leader is not one.
 ///
 /// The preferred node asks, because only it knows that it is about to stop. Each handover pauses
 /// writes, so the wait doubles until this node has kept its leadership for a while.
 public final class LeaderPreference {
+    private static final Logger log = LoggerFactory.getLogger(LeaderPreference.class);
     private static final int WAIT_HEARTBEATS_MIN = 100;
     private static final int WAIT_HEARTBEATS_MAX = 6_400;
     private static final int SETTLED_HEARTBEATS = 600;
@@ -61,6 +64,7 @@ public final class LeaderPreference {
         lastCommitIndex = next.appliedIndex() + next.lag();
         if (isAsking || heartbeats < waitHeartbeats || !hasCaughtUp) return;
         isAsking = true;
+        log.info("asking for leadership, because this node is a preferred leader");
         store.write(new Command.Transfer(self), timeout, this::answered);
     }
 

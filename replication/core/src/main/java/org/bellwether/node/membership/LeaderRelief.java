@@ -4,8 +4,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
@@ -22,16 +25,18 @@ final class LeaderRelief {
     private final NodeContext context;
     private final NodeHealth health;
     private final Diagnosis diagnosis;
+    private final EventLog events;
     private final Deque<Long> electionNanos = new ArrayDeque<>();
     private final Deque<Long> attemptNanos = new ArrayDeque<>();
 
     LeaderRelief(NodeSettings settings, NodeContext context, NodeHealth health,
-            Diagnosis diagnosis) {
+            Diagnosis diagnosis, EventLog events) {
         this.self = settings.self();
         this.retryNanos = RETRY_ELECTION_TIMEOUTS * settings.cluster().electionTimeout().toNanos();
         this.context = context;
         this.health = health;
         this.diagnosis = diagnosis;
+        this.events = events;
     }
 
     void leaderElected(long nowNanos) {
@@ -44,18 +49,22 @@ final class LeaderRelief {
         // The load may starve the next leader as well, so all changes of the leader count here.
         boolean isStarved = health.isStarvedForLong()
                 && countRecent(electionNanos, nowNanos) <= HANDOVERS_MAX;
-        if (!isStarved && !diagnosis.isSick(self)) return;
+        var symptom = diagnosis.symptomOf(self);
+        if (!isStarved && symptom == null) return;
         if (raft.transferring() || !mayAttempt(nowNanos)) return;
+        var reason = symptom == null ? Trouble.SLOW_PROCESSOR.text() : symptom.text;
         raft.membership().members().stream()
                 .filter(member -> member.voter() && !member.placement().isStandby()
                         && health.canTakeOver(raft, member.id(), nowNanos)
                         // Before version 7 of the rules, no voter is known to be healthy.
                         && (isStarved
-                                ? !diagnosis.isSick(member.id())
+                                ? diagnosis.symptomOf(member.id()) == null
                                 : diagnosis.isHealthy(member.id())))
                 .max(Comparator.comparing(member -> member.placement().isPreferredLeader()))
                 .ifPresent(next -> {
                     attemptNanos.addLast(nowNanos);
+                    events.add(Kind.NODE_TROUBLED, self, raft.term(), Leadership.nameOf(raft, self)
+                            + " hands leadership over to " + next.name() + ", because " + reason);
                     context.handle(new Event.Transfer(next.id()));
                 });
     }

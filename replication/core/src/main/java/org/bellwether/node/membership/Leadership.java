@@ -15,9 +15,13 @@ import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Tracks the current leader, and transfers leadership on request.
 public final class Leadership {
+    private static final Logger log = LoggerFactory.getLogger(Leadership.class);
+
     private final NodeId self;
     private final RowStorage storage;
     private final NodeContext context;
@@ -67,7 +71,7 @@ public final class Leadership {
         }
     }
 
-    private static String nameOf(Raft raft, NodeId id) {
+    static String nameOf(Raft raft, NodeId id) {
         var member = raft.membership().find(id);
         return member == null ? "node " + id : member.name();
     }
@@ -79,6 +83,7 @@ public final class Leadership {
             request.answer(done());
             return;
         }
+        log.info("handing leadership over, because a client or a preferred leader asks for it");
         handOver(to, request.deadlineNanos, end -> request.answer(switch (end) {
             case DONE -> done();
             case NO_TARGET -> new Outcome.Refused(

@@ -30,11 +30,14 @@ import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Membership changes while this node leads, one at a time: those that callers requested, in order, then those
 /// of the [MembershipPlanner]. Nothing here is appended yet, so a caller that gets an error knows that nothing
 /// happened.
 public final class MembershipChanges {
+    private static final Logger log = LoggerFactory.getLogger(MembershipChanges.class);
     private static final Outcome NO_ROOM = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space left for the log, not even for a membership change"));
     private static final Outcome NO_ROOM_FOR_SCRIPTS = new Outcome.Refused(new Refusal.StorageFull(
@@ -105,6 +108,8 @@ public final class MembershipChanges {
             var next = planner.nextLeader(raft);
             if (next == null) return;
             heartbeatsUntilHandover = HANDOVER_RETRY_HEARTBEATS;
+            log.info("handing leadership over to {}, because this node is to lose its vote",
+                    Leadership.nameOf(raft, next));
             context.handle(new Event.Transfer(next));
         }
     }

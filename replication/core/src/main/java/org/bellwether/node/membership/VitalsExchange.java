@@ -17,7 +17,8 @@ import org.bellwether.transport.PeerMessage.Vitals;
 /// The leader pings the learners too.
 ///
 /// Round trips are counted in ticks. A busy loop ticks less often, so its own delays do not look
-/// like those of the network.
+/// like those of the network. If it misses most ticks, it reports no round trip, because it would
+/// seem nearer than the others.
 final class VitalsExchange {
     private static final int ROUNDS_PER_ELECTION_TIMEOUT = 3;
     /// If the leader replicates this much in a round, its pings may queue behind the entries, as
@@ -25,21 +26,26 @@ final class VitalsExchange {
     private static final long BULK_BYTES = 1 << 20;
 
     private final NodeId self;
-    private final int electionTicks;
+    private final long tickNanos;
+    private final long electionNanos;
     private final NodeContext context;
     private final RecentSyncs syncs;
     private final Diagnosis diagnosis;
     private final Map<NodeId, LastPong> pongs = new TreeMap<>();
     private Vitals own = Vitals.NONE;
     private long ticks;
+    private long roundBeganTick;
+    private long roundBeganNanos;
     private long bytesAppliedBefore;
 
-    private record LastPong(long tick, int roundTripTicks, Vitals vitals) {}
+    private record LastPong(long nanos, int roundTripTicks, Vitals vitals) {}
 
     VitalsExchange(NodeSettings settings, NodeContext context, RecentSyncs syncs,
-            Diagnosis diagnosis) {
+            Diagnosis diagnosis, long nowNanos) {
         this.self = settings.self();
-        this.electionTicks = settings.cluster().ticks(settings.cluster().electionTimeout());
+        this.tickNanos = settings.cluster().tick().toNanos();
+        this.electionNanos = settings.cluster().electionTimeout().toNanos();
+        this.roundBeganNanos = nowNanos;
         this.context = context;
         this.syncs = syncs;
         this.diagnosis = diagnosis;
@@ -49,22 +55,27 @@ final class VitalsExchange {
         context.send(from, new Pong(ping.tick(), own));
     }
 
-    void received(NodeId from, Pong pong) {
+    void received(NodeId from, Pong pong, long nowNanos) {
         // Such a pong answers an earlier process of this node.
         if (pong.tick() > ticks) return;
         int roundTrip = Math.clamp(ticks - pong.tick(), 0, Short.MAX_VALUE);
-        pongs.put(from, new LastPong(ticks, roundTrip, pong.vitals()));
+        pongs.put(from, new LastPong(nowNanos, roundTrip, pong.vitals()));
     }
 
     /// @param bytesApplied size of all entries applied since the start of this process
     void onTick(Raft raft, long bytesApplied, long nowNanos) {
-        if (++ticks % Math.ceilDiv(electionTicks, ROUNDS_PER_ELECTION_TIMEOUT) != 0) return;
-        pongs.values().removeIf(pong -> ticks - pong.tick > electionTicks);
+        ticks++;
+        long roundNanos = nowNanos - roundBeganNanos;
+        if (roundNanos < electionNanos / ROUNDS_PER_ELECTION_TIMEOUT) return;
+        boolean missesTicks = 2 * (ticks - roundBeganTick) * tickNanos < roundNanos;
+        roundBeganTick = ticks;
+        roundBeganNanos = nowNanos;
+        pongs.values().removeIf(pong -> nowNanos - pong.nanos > electionNanos);
         boolean sendsBulk = raft.leads() && (bytesApplied - bytesAppliedBefore >= BULK_BYTES
                 || context.memory().holdsLargeRequests());
         bytesAppliedBefore = bytesApplied;
         var voters = raft.membership().voters();
-        own = measure(voters, sendsBulk, nowNanos);
+        own = measure(voters, sendsBulk || missesTicks, nowNanos);
         var all = new TreeMap<>(Map.of(self, own));
         pongs.forEach((peer, pong) -> all.put(peer, pong.vitals));
         diagnosis.update(all, voters, nowNanos);
@@ -75,11 +86,11 @@ final class VitalsExchange {
         }
     }
 
-    private Vitals measure(List<NodeId> voters, boolean sendsBulk, long nowNanos) {
+    private Vitals measure(List<NodeId> voters, boolean isBusy, long nowNanos) {
         int[] roundTrips = pongs.entrySet().stream().filter(each -> voters.contains(each.getKey()))
                 .mapToInt(each -> each.getValue().roundTripTicks).sorted().toArray();
         int peersNeeded = voters.size() / 2;
-        boolean hasRoundTrip = !sendsBulk && peersNeeded > 0 && roundTrips.length >= peersNeeded;
+        boolean hasRoundTrip = !isBusy && peersNeeded > 0 && roundTrips.length >= peersNeeded;
         int[] millis = syncs.sortedMillis(nowNanos);
         return new Vitals(voters.contains(self) ? roundTrips.length : Vitals.UNKNOWN,
                 hasRoundTrip ? roundTrips[peersNeeded - 1] : Vitals.UNKNOWN,
