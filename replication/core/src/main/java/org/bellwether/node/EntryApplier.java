@@ -14,6 +14,7 @@ import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
@@ -56,6 +57,7 @@ final class EntryApplier {
     private final StateMaintenance maintenance;
     private final Writes writes;
     private final Reads reads;
+    private final LogWriter logWriter;
     private final UnsyncedEntries unsynced;
     private final Deque<Entry> waiting = new ArrayDeque<>();
     private long waitingBytes;
@@ -76,7 +78,7 @@ final class EntryApplier {
     EntryApplier(LocalState state, Loop loop, Limits limits, Slicing slicing, NodeContext context,
             EventLog events, ClusterTime time,
             ClusterMonitor cluster, StateMaintenance maintenance, Writes writes,
-            Reads reads, UnsyncedEntries unsynced) {
+            Reads reads, LogWriter logWriter, UnsyncedEntries unsynced) {
         this.loop = loop;
         this.limits = limits;
         this.context = context;
@@ -90,6 +92,7 @@ final class EntryApplier {
         this.maintenance = maintenance;
         this.writes = writes;
         this.reads = reads;
+        this.logWriter = logWriter;
         this.unsynced = unsynced;
     }
 
@@ -201,10 +204,12 @@ final class EntryApplier {
     }
 
     /// New rules take effect only once a restart would find them in the log. A repair reads its
-    /// entries from the disk, and would never catch up with those that are ahead of it.
+    /// entries from the disk, and would never catch up with those that are ahead of it. On a nearly
+    /// full disk, a sync may wait for a compaction, so the flush before that must need no sync.
     private boolean awaitsSync(Entry entry) {
-        return !unsynced.isSynced(entry.index()) && (maintenance.divergence().isReapplying()
-                || entry.kind() == Entry.Kind.COMMANDS && Payload.isUpgrade(entry.payload()));
+        if (unsynced.isSynced(entry.index())) return false;
+        return logWriter.isNearlyFull() || maintenance.divergence().isReapplying()
+                || entry.kind() == Entry.Kind.COMMANDS && Payload.isUpgrade(entry.payload());
     }
 
     private boolean applyDelivered(Entry entry) {

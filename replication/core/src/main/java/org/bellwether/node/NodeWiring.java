@@ -159,7 +159,7 @@ final class NodeWiring {
         this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
                 writes, replaceable.voters());
         this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
-                time, cluster, maintenance, writes, reads, unsynced);
+                time, cluster, maintenance, writes, reads, logWriter, unsynced);
 
         // Features that are built on writes and reads.
         this.grace = new PauseGrace(settings.cluster());

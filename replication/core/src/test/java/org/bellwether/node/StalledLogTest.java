@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -38,12 +39,14 @@ class StalledLogTest {
     private static final Bytes KEY = Bytes.utf8("k");
     private static final Command PUT = new Command.Put(KEY, KEY);
 
+    private Path folder;
     private LocalCluster cluster;
     private CountDownLatch stall = new CountDownLatch(0);
     private Revision onAllDisks;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
+        this.folder = folder;
         cluster = new LocalCluster(folder, 3);
         cluster.awaitReady();
         onAllDisks = applied(cluster.leader().store.write(PUT, Ack.ALL, TIMEOUT)).at();
@@ -126,6 +129,27 @@ class StalledLogTest {
         assertEquals(RulesVersion.NEWEST, replica.metadata().version());
         stall.countDown();
         MachineUpgradeTest.awaitVersion(cluster, next);
+    }
+
+    /// The sync may need the space that only a flush and a compaction can free.
+    @Test
+    void tablesOfAFullLogCanBeFlushedBeforeItsSync() throws Exception {
+        var leader = cluster.leader();
+        var stopped = cluster.replica();
+        stopped.stop();
+        Files.deleteIfExists(folder.resolve(stopped.self.name(), "spare"));
+        cluster.beforeStart = node -> node.disk.full = true;
+        var replica = cluster.start(stopped.self);
+        writeAndRead(replica);
+
+        stall = replica.holdDisk();
+        var written = writeAndRead(leader);
+        long index = leader.view().appliedIndex();
+        await("the delivery", () -> ask(replica, node -> node.raft().hasDelivered(index)));
+        replica.flush();
+        assertTrue(replica.storage.durableIndex() < index);
+        stall.countDown();
+        await("the write", () -> replica.view().revision().equals(written));
     }
 
     @Test
