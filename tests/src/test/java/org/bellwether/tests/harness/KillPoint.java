@@ -33,8 +33,9 @@ public enum KillPoint {
             "machine.keyspace.RowChanges.commitTo",
             "an entry is executed, but its changes are not in the tables"),
 
-    LEADER_APPLIED_NOT_ANSWERED(Scenario.WRITING, Role.LEADER, "node.writes.AppendedWrites.applied",
-            "node.writes.Writes.applied",
+    LEADER_APPLIED_NOT_ANSWERED(Scenario.WRITING, Role.LEADER,
+            "node.writes.AppendedWrites.answerWrites",
+            "node.writes.Writes.answerWrites",
             "the leader has applied an entry, but has not answered the client"),
 
     BALLOT_BETWEEN_ITS_COPIES(Scenario.TRANSFER, Role.FOLLOWER, "log.BallotFile.writeCopy",
@@ -75,7 +76,7 @@ public enum KillPoint {
             "machine.keyspace.RowChanges.commitTo", 10,
             "a part of the log is applied to tables that were behind"),
 
-    STARTING_READY(Scenario.STARTING, Role.FOLLOWER, "node.Node.takePart", "",
+    STARTING_READY(Scenario.STARTING, Role.FOLLOWER, "node.Node.run", "",
             "all entries known to be committed are applied, but the node has not contacted the others"),
 
     SEGMENT_CREATED_NOT_USED(Scenario.COMPACTION, Role.FOLLOWER, "log.SegmentChain.add",
