@@ -85,7 +85,7 @@ public final class LeaderPreference {
                 .filter(peer -> peer.member().voter()
                         && peer.member().placement().isPreferredLeader()
                         && peer.isUp() && peer.troubles().isEmpty()
-                        && peer.linkTroubles().isEmpty())
+                        && !peer.linkTroubles().contains(ClusterView.LinkTrouble.BROKEN_LINK))
                 .findFirst().orElse(null);
     }
 }

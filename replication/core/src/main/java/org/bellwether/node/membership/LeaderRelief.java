@@ -21,6 +21,7 @@ final class LeaderRelief {
     private static final int RETRY_ELECTION_TIMEOUTS = 5;
 
     private final NodeId self;
+    private final boolean isPreferred;
     private final long retryNanos;
     private final NodeContext context;
     private final NodeHealth health;
@@ -32,6 +33,7 @@ final class LeaderRelief {
     LeaderRelief(NodeSettings settings, NodeContext context, NodeHealth health,
             Diagnosis diagnosis, EventLog events) {
         this.self = settings.self();
+        this.isPreferred = settings.joinRecord().self().placement().isPreferredLeader();
         this.retryNanos = RETRY_ELECTION_TIMEOUTS * settings.cluster().electionTimeout().toNanos();
         this.context = context;
         this.health = health;
@@ -50,6 +52,8 @@ final class LeaderRelief {
         boolean isStarved = health.isStarvedForLong()
                 && countRecent(electionNanos, nowNanos) <= HANDOVERS_MAX;
         var symptom = diagnosis.symptomOf(self);
+        // The operator may prefer a distant node, because the application is beside it.
+        if (isPreferred && symptom == Diagnosis.Symptom.SLOW_LINK) symptom = null;
         if (!isStarved && symptom == null) return;
         if (raft.transferring() || !mayAttempt(nowNanos)) return;
         var reason = symptom == null ? Trouble.SLOW_PROCESSOR.text() : symptom.text;
