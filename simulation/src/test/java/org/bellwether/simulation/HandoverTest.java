@@ -46,9 +46,20 @@ class HandoverTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"DISK", "LINKS"})
-    void aSlowPreferredLeaderHandsOver_andReturnsOnlyWhenItIsWell(Fault fault) {
+    @Test
+    void aDistantPreferredLeaderTakesOverAndStays() {
+        play(scenario(cluster -> {
+            Fault.LINKS.set(cluster, PREFERRED, 40 * MILLI);
+            work(cluster, 25);
+            cluster.expect("the preferred node leads", cluster.node(PREFERRED).leads());
+            expectNoElection(cluster, 10);
+            expectNamed(cluster, Fault.LINKS.warning, PREFERRED);
+        }).with(Option.ZONES));
+    }
+
+    @Test
+    void aPreferredLeaderWithASlowDiskHandsOver_andReturnsOnlyWhenItIsWell() {
+        var fault = Fault.DISK;
         play(scenario(cluster -> {
             work(cluster, 12);
             cluster.expect("the preferred node leads", cluster.node(PREFERRED).leads());
