@@ -1,8 +1,12 @@
 package org.bellwether.simulation;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.bellwether.api.Command;
 import org.bellwether.simulation.Scenario.Option;
 
 /// Scenarios for the redelivery of popped jobs.
@@ -26,6 +30,20 @@ final class JobScenarios {
     /// Like [#OWN_NODE_CRASHES], for jobs from a sorted set or a script.
     static final List<Scenario> OTHER_TAKES = List.of(crashAfter("BZPOPMIN"),
             crashAfter("ZRANGEBYSCORE"), crashAfter("LRANGE"));
+    /// A worker's node goes before it has noticed that the worker's second node is silent.
+    static final List<Scenario> DEPARTURES = Stream
+            .of(Scenario.of("removal after a silent failure", JobScenarios::removeAfterFreeze),
+                    Scenario.of("stop after a silent failure", JobScenarios::stopAfterFreeze))
+            .map(scenario -> scenario.withNodes(5).withClients(ClientKind.JOBS)).toList();
+    /// A node with busy workers leaves a healthy cluster.
+    static final Scenario PLANNED_REMOVAL = Scenario.of("planned removal", cluster -> {
+        cluster.pass(World.SECOND);
+        cluster.await(FaultCounts.Kind.JOBS_STARTED);
+        int node = cluster.after(cluster.awaitLeader());
+        var outcome = cluster.send(node, removalOf(cluster.node(node)));
+        cluster.pass(World.SECOND);
+        cluster.expect("the removal has not waited for the pops' timers", outcome.isDone());
+    }).withNodes(4).withClients(ClientKind.HEALTHY_JOBS);
 
     private JobScenarios() {}
 
@@ -52,6 +70,38 @@ final class JobScenarios {
             return true;
         });
         cluster.await(FaultCounts.Kind.JOBS_DROPPED);
+    }
+
+    private static void removeAfterFreeze(ScriptedCluster cluster) {
+        var host = freezeSecondNode(cluster);
+        var _ = cluster.send(host.index(), removalOf(host));
+        cluster.pass(3 * World.SECOND);
+    }
+
+    private static Command removalOf(SimulatedNode node) {
+        return new Command.Remove(Objects.requireNonNull(node.id()));
+    }
+
+    private static void stopAfterFreeze(ScriptedCluster cluster) {
+        var host = freezeSecondNode(cluster);
+        host.onLoop(node -> node.awaitWritesAnswered(Duration.ofSeconds(3),
+                () -> cluster.world.after(World.MILLI, host::stopGracefully)));
+        cluster.pass(3 * World.SECOND);
+    }
+
+    /// Returns the node of the worker that has dropped its job.
+    private static SimulatedNode freezeSecondNode(ScriptedCluster cluster) {
+        cluster.pass(World.SECOND);
+        var first = new CompletableFuture<SimulatedNode>();
+        jobs(cluster).dropNextJob(host -> {
+            var second = cluster.node(cluster.after(host.index()));
+            if (second.leads()) return false;
+            second.stopFor(2_500 * World.MILLI);
+            return first.complete(host);
+        });
+        cluster.await("a worker drops its job", first::isDone);
+        cluster.pass(200 * World.MILLI);
+        return first.join();
     }
 
     private static void loseNode(ScriptedCluster cluster) {

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A simulation that never finds a bug proves nothing.
@@ -30,6 +31,18 @@ class PlantedBugsTest {
     @Test
     void jobsOfSortedSetsAndProgramsSurviveTheirNode() {
         JobScenarios.OTHER_TAKES.forEach(ScenarioRuns::assertRealCodePasses);
+    }
+
+    @ParameterizedTest
+    @FieldSource("org.bellwether.simulation.JobScenarios#DEPARTURES")
+    void departureAfterASilentFailureLosesNoJob(Scenario scenario) {
+        ScenarioRuns.assertRealCodePasses(scenario);
+    }
+
+    @Test
+    void departureFromAHealthyClusterRepeatsNoJob() {
+        ScenarioRuns.assertRealCodePasses(JobScenarios.PLANNED_RESTART);
+        ScenarioRuns.assertRealCodePasses(JobScenarios.PLANNED_REMOVAL);
     }
 
     /// The clients' answers and the final tables are enough to find these bugs.

@@ -51,6 +51,12 @@ public final class FailureWatch {
         return nanos < calmFromNanos;
     }
 
+    /// Whether a failure up to this time would be known by now: each member has been heard since,
+    /// has stopped, or counts as failed.
+    boolean knowsFailuresUntil(long nanos) {
+        return heardNanos.values().stream().allMatch(heard -> heard > nanos);
+    }
+
     public void noteFailure() {
         calmFromNanos = nowNanos + AFTERMATH_NANOS;
     }

@@ -61,6 +61,8 @@ public final class Redelivery implements PopTracker {
     private long lastNumber;
     /// The last pop that began while the quorum was not ending. Later ones deliver no job.
     private long lastTimelyNumber;
+    /// The last tick at which neither this node nor the quorum was about to end.
+    private long lastUnhurriedNanos;
     private long confirmed;
     private long unprotected;
     private long nextWarningNanos;
@@ -211,9 +213,9 @@ public final class Redelivery implements PopTracker {
         long now = failures.nowNanos();
         if (!stops.endsQuorum()) lastTimelyNumber = lastNumber;
         stops.onTick(raft, this::hasTimelyUnconfirmed);
-        long confirmNanos = stops.endsQuorum() ? LAST_CONFIRM_NANOS : CONFIRM_NANOS;
-        while (!sent.isEmpty()
-                && (isStopping || isLeaving || now - sent.getFirst().sentNanos >= confirmNanos))
+        boolean isDeparting = isStopping || isLeaving;
+        if (!isDeparting && !stops.endsQuorum()) lastUnhurriedNanos = now;
+        while (!sent.isEmpty() && isDue(sent.getFirst(), isDeparting))
             decide(sent.getFirst());
         while (!inDoubt.isEmpty() && now - inDoubt.getFirst().sentNanos >= DOUBT_NANOS)
             confirm(inDoubt.getFirst());
@@ -223,6 +225,14 @@ public final class Redelivery implements PopTracker {
                 writeConfirmations();
         }
         sweep.onTick(raft);
+    }
+
+    /// A pop is decided early only if no unnoticed failure can have made its worker drop it.
+    private boolean isDue(PopDelivery pop, boolean isDeparting) {
+        long age = failures.nowNanos() - pop.sentNanos;
+        if (age >= CONFIRM_NANOS) return true;
+        boolean isUrgent = isDeparting || (stops.endsQuorum() && age >= LAST_CONFIRM_NANOS);
+        return isUrgent && failures.knowsFailuresUntil(Math.max(pop.sentNanos, lastUnhurriedNanos));
     }
 
     public void onHeartbeat() {
@@ -265,7 +275,7 @@ public final class Redelivery implements PopTracker {
         }
     }
 
-    /// Confirms sent pops without delay from now on, and tells the other nodes that the end of this
+    /// Confirms sent pops early from now on, and tells the other nodes that the end of this
     /// process is no failure.
     public void stop() {
         isStopping = true;
