@@ -136,6 +136,11 @@ public interface KeyValueStore {
         return node().revision();
     }
 
+    /// Returns whether this node's stalled disk keeps it from applying what the others commit.
+    default boolean isBlockedByDisk() {
+        return false;
+    }
+
     /// Runs a task once this node's own disk has all writes that the node has applied by now. That
     /// may be at once, and is never if the node stops first. The caller limits its waiting tasks.
     default void awaitSynced(Runnable task) {

@@ -141,7 +141,7 @@ public final class RespServer implements FrontEnd {
             state.trackedKeys().checkFreshness(node, Limits.RESP_COPIES_PATIENCE);
             // Redis Cluster clients learn of a new leader from the reply to their next request.
             if (forCluster) return;
-            state.dismissal().closeIfCutOff(node);
+            state.dismissal().closeIfUnableToServe(node);
             sentinelEvents.check(node);
         } catch (RuntimeException broken) {
             failureLog.error("could not notify Redis clients of the leader and its replicas",

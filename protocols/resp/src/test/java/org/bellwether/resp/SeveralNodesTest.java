@@ -166,6 +166,32 @@ class SeveralNodesTest {
         assertEquals(List.of("jobs", "one"), connect(replica).say("BRPOP jobs 0"));
     }
 
+    @Test
+    @Tag("integration")
+    @Tag(ELECTS)
+    void aFormerLeaderDisconnectsItsClientsOnceItsDiskBlocksIt() throws IOException {
+        pushJob();
+        var other = connect(replica);
+        var stall = leader.holdDisk();
+        try {
+            client.say("SET k v");
+            await("a new leader", () -> !leader.view().leads() && leader.view().leaderServes());
+            assertEquals("v", client.say("GET k"));
+            var worker = connect(leader).line("BRPOP jobs:none 0");
+
+            var value = "v".repeat(60_000);
+            for (int i = 0; i <= Limits.DEFAULT.windowBytesMax() / value.length(); i++)
+                other.say("SET k" + i + " " + value);
+            await("an unready node", () -> leader.view().notReady() != null);
+            assertEquals("the node's disk does not answer", leader.view().notReady());
+            client.assertEnded();
+            worker.assertEnded();
+        } finally {
+            stall.countDown();
+        }
+        cluster.awaitReady();
+    }
+
     private void pushJob() throws IOException {
         client.say("CONFIG SET redeliver-prefixes jobs");
         client.say("RPUSH jobs one");

@@ -192,6 +192,10 @@ public final class Node {
         return state instanceof Closed;
     }
 
+    boolean isBlockedByDisk() {
+        return wiring.disk.blocksEntries();
+    }
+
     /// Returns why the node should get no requests, or null if it is ready.
     @Nullable
     String whyNotReady() {
@@ -207,7 +211,7 @@ public final class Node {
     private @Nullable String whyNotReadyWhileRunning() {
         var suspicion = wiring.maintenance.divergence().suspicion();
         if (suspicion != null) return suspicion;
-        if (wiring.isDiskStalled()) return "the node's disk does not answer";
+        if (wiring.disk.isStalled(wiring.loop.nanoTime())) return "the node's disk does not answer";
         var listed = wiring.cluster.appliedMembership().find(parts.settings().self());
         return listed != null && parts.replaceable().voters().awaitsVote(listed)
                 ? "the node replaces a lost voter, and has no vote yet"

@@ -347,6 +347,11 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     @Override
+    public boolean isBlockedByDisk() {
+        return views.isBlockedByDisk();
+    }
+
+    @Override
     public Revision syncedRevision() {
         return unsynced.syncedRevision();
     }

@@ -56,8 +56,9 @@ final class NodeTicker {
             throw new IllegalStateException(
                     "the disk has not answered for " + diskTimeout.toSeconds() + " s");
         }
+        wiring.disk.onHeartbeat(raft, now);
         // A proxy cuts the connections to a node that is not ready, with the jobs that they carry.
-        if (wiring.isDiskStalled()) wiring.redelivery.failures().noteFailure();
+        if (wiring.disk.isStalled(now)) wiring.redelivery.failures().noteFailure();
         wiring.logWriter.tick(now, DISK_RETRY);
         if (wiring.shutdown.mustStop(wiring.cluster.wasRemoved())) {
             wiring.context.fail(new RemovedException(parts.settings().self()));

@@ -76,6 +76,10 @@ final class NodeViews {
                 node.whyNotReady());
     }
 
+    boolean isBlockedByDisk() {
+        return node.isBlockedByDisk();
+    }
+
     ClusterView cluster() {
         var raft = node.raft();
         boolean isNewest = machine.version() >= machine.versionMax();

@@ -79,6 +79,7 @@ final class NodeWiring {
     final StateMaintenance maintenance;
     final ClusterTime time;
     final ClusterMonitor cluster;
+    final DiskWatch disk;
     final UnknownOutcomes unknown = new UnknownOutcomes();
     final QueueMonitor queues;
     final Writes writes;
@@ -137,6 +138,7 @@ final class NodeWiring {
                 maintenance);
         this.cluster = new ClusterMonitor(settings, loop, local.storage(), transport, context,
                 events, logWriter, maintenance);
+        this.disk = new DiskWatch(settings.cluster(), logWriter, local.storage(), cluster);
 
         // Writes and reads, and what drives them.
         var sent = new SentRequests(self, settings.cluster(), limits, unknown,
@@ -214,13 +216,6 @@ final class NodeWiring {
         memory.count(MemoryUse.TRANSFERS, messages::heapBytes);
         memory.shedWith(writes::rejectLargestWaiting);
         memory.shedWith(largeValues::rejectNewest);
-    }
-
-    /// Whether half of the time has passed after which a stalled disk stops the node. The node
-    /// serves through a shorter stall, and load balancers get the other half to move its clients.
-    boolean isDiskStalled() {
-        return !logWriter.isFull() && logWriter
-                .unsyncedNanos(loop.nanoTime()) >= settings.cluster().diskTimeout().toNanos() / 2;
     }
 
     boolean executesOnLeader() {

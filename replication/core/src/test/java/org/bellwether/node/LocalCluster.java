@@ -220,7 +220,7 @@ public final class LocalCluster implements AutoCloseable {
         }
 
         /// Stops the disk of the log until the result is counted down.
-        CountDownLatch holdDisk() {
+        public CountDownLatch holdDisk() {
             var held = new CountDownLatch(1);
             diskThread.execute(() -> {
                 try {

@@ -91,20 +91,22 @@ public final class ClientDismissal {
     }
 
     /// Sentinel clients stay with a former leader, and ask for the new one only when their
-    /// connection closes. So it closes them if it may be cut off. Called every few milliseconds.
-    public void closeIfCutOff(NodeView node) {
+    /// connection closes. So it closes them if it may be cut off, or if its disk blocks it.
+    /// Called every few milliseconds.
+    public void closeIfUnableToServe(NodeView node) {
         long now = System.nanoTime();
         long gap = Math.min(now - checkedNanos, CHECK_GAP_MAX.toNanos());
         checkedNanos = now;
         hasLed |= node.leads();
         leaderlessNanos = node.leaderServes() ? 0 : leaderlessNanos + gap;
-        if (!hasLed || leaderlessNanos < LEADERLESS_MAX.toNanos()) return;
+        boolean isCutOff = leaderlessNanos >= LEADERLESS_MAX.toNanos();
+        if (!hasLed || !(isCutOff || respNode.store().isBlockedByDisk())) return;
         hasLed = false;
         dismiss(_ -> true);
         for (var connection : port.connections()) {
             var subscriptions = connection.session().subscriptions();
             if (!subscriptions.isEmpty()) subscriptions.onGap(true);
-            // The outcome of a pop in progress may stay unknown until the partition ends.
+            // The outcome of a pop in progress may stay unknown until the fault ends.
             if (connection.pops().hasBlockingPop()) connection.close();
         }
     }

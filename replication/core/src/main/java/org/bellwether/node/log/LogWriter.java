@@ -53,6 +53,7 @@ public final class LogWriter {
     private boolean stopped;
     private boolean busy;
     private long busySinceNanos;
+    private long batchBytes;
     private long hangCheckNanos;
     /// The batch that waits for disk space.
     private @Nullable Batch blockedBatch;
@@ -158,6 +159,9 @@ public final class LogWriter {
     private void write(Batch batch) {
         busy = true;
         busySinceNanos = loop.nanoTime();
+        batchBytes = 0;
+        for (var group : batch.groups)
+            batchBytes += bytesOf(group.entries());
         // Two tasks, so that a simulated disk can lose power between write and sync.
         onDisk(() -> batch.write(log));
         onDisk(() -> {
@@ -328,6 +332,11 @@ public final class LogWriter {
         for (var entry : entries)
             bytes += LogStore.recordBytes(entry.bytes());
         return bytes;
+    }
+
+    /// Returns the size of the batch that was last given to the disk.
+    public long batchBytes() {
+        return batchBytes;
     }
 
     /// Returns for how long the current batch has been on its way to the disk, or 0 if there is none.
