@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.NodeId;
@@ -109,7 +108,9 @@ final class ClusterViewBuilder {
                     itsHealth == null
                             ? EnumSet.noneOf(ClusterView.Trouble.class)
                             : itsHealth.troubles(),
-                    itsHealth == null ? Set.of() : itsHealth.linkTroubles()));
+                    itsHealth == null
+                            ? EnumSet.noneOf(ClusterView.LinkTrouble.class)
+                            : itsHealth.linkTroubles()));
         }
         return new ClusterView(raft.membership().cluster(), raft.term(), raft.leader(),
                 raft.membership().votersTarget(), raft.membership().leaseReads(),

@@ -77,7 +77,8 @@ final class Diagnosis {
 
     /// Whether the node has shown this symptom for long enough.
     boolean has(NodeId node, Symptom symptom) {
-        var since = sinceNanos.getOrDefault(node, Map.of()).get(symptom);
+        var symptoms = sinceNanos.get(node);
+        var since = symptoms == null ? null : symptoms.get(symptom);
         return since != null
                 && updatedNanos - since >= symptom.electionTimeouts * electionTimeoutNanos;
     }

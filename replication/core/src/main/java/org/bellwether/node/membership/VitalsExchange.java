@@ -76,7 +76,8 @@ final class VitalsExchange {
         bytesAppliedBefore = bytesApplied;
         var voters = raft.membership().voters();
         own = measure(voters, sendsBulk || missesTicks, nowNanos);
-        var all = new TreeMap<>(Map.of(self, own));
+        var all = new TreeMap<NodeId, Vitals>();
+        all.put(self, own);
         pongs.forEach((peer, pong) -> all.put(peer, pong.vitals));
         diagnosis.update(all, voters, nowNanos);
         if (!voters.contains(self)) return;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// When leadership leaves a sick node, and when it stays. All times are virtual.
-class HandoverTest {
+class SickLeaderTest {
     /// The node that [Option#ZONES] makes the preferred leader.
     private static final int PREFERRED = 2;
 
