@@ -282,6 +282,8 @@ final class Accounts {
                 || world.counts().get(FaultCounts.Kind.WALL_CLOCK_JUMPS) > 0
                         && world.counts().get(FaultCounts.Kind.RESTARTS) > 0;
         double passed = (world.now() - called) / 1e6 * RATE_MAX + 2;
+        // So does a wall clock that has drifted ahead of the logged date, which is 100 ms at most.
+        if (world.counts().get(FaultCounts.Kind.RESTARTS) > 0) passed += 100;
         if (!jumped && passed < stays) {
             world.violated(
                     key + " was to stay for " + stays + " ms, and was gone after "

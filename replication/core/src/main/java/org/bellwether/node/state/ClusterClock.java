@@ -47,9 +47,8 @@ final class ClusterClock {
             return;
         }
         if (own && elapsedNanos >= saidNanos) return;
-        // The logged date may have lagged behind the wall clock, and that lag is no downtime.
         long since = stamp.hasDate()
-                ? Math.max(0, wall() - stamp.dateMillis() - JUMP_MILLIS)
+                ? Math.max(0, wall() - stamp.dateMillis())
                 : 0;
         set(saidNanos + since * NANOS, nowNanos);
     }
@@ -92,8 +91,7 @@ final class ClusterClock {
     /// Returns the time for the next entry, with the date of this node's wall clock. Only for the leader.
     Stamp stamp(long nowNanos) {
         var now = now(nowNanos);
-        boolean setsDate = now.hasDate() && (!isSet || hasJumped(now));
-        return setsDate ? new Stamp(now.elapsedMillis(), wall()) : now;
+        return now.hasDate() && hasJumped(now) ? new Stamp(now.elapsedMillis(), wall()) : now;
     }
 
     /// Whether the date in the log is not that of this node's wall clock any more.

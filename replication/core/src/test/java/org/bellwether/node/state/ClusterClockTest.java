@@ -146,20 +146,11 @@ class ClusterClockTest {
     void downtimeCountsAsTheWallClockShowsIt() {
         wall.addAndGet(HOUR);
         clock.applied(new Stamp(5_000, START), false, millis * NANOS);
-        assertEquals(new Stamp(5_000 + HOUR - ClusterClock.JUMP_MILLIS, START + HOUR), stamp());
+        assertEquals(new Stamp(5_000 + HOUR, START + HOUR), stamp());
         wall.addAndGet(-10 * HOUR);
         clock.applied(new Stamp(6_000, START + 1_000), false, millis * NANOS);
         assertEquals(new Stamp(6_000, wall.get()), stamp(),
                 "a wall clock that was set back counts as no time");
-    }
-
-    @Test
-    void dateThatLaggedBehindTheWallClockIsNoDowntime() {
-        clock.applied(new Stamp(5_000, START), true, millis * NANOS);
-        wall.addAndGet(90);
-        var restarted = new ClusterClock(wall::get);
-        restarted.applied(stamp(), false, millis * NANOS);
-        assertEquals(new Stamp(5_000, START + 90), restarted.stamp(millis * NANOS));
     }
 
     /// A node with a wrong wall clock must not end durations early when it leads.
@@ -167,7 +158,7 @@ class ClusterClockTest {
     void leadersTimeReplacesTheEstimateOfTheWallClock() {
         wall.addAndGet(HOUR);
         clock.applied(new Stamp(START, START), false, millis * NANOS);
-        assertEquals(START + HOUR - ClusterClock.JUMP_MILLIS, now());
+        assertEquals(START + HOUR, now());
         clock.heard(START + 10, millis * NANOS);
         assertEquals(START + 10, now());
         pass(MINUTE);
