@@ -98,7 +98,7 @@ public sealed interface PeerMessage {
     /// @param tick of the ping
     record Pong(long tick, Vitals vitals) implements OfNodes {}
 
-    /// What a node measures of its links and its last syncs. Each figure may be [#UNKNOWN].
+    /// A node's measurements of its links and its last syncs. Each figure may be [#UNKNOWN].
     ///
     /// @param votersReached  how many other voters answer its pings
     /// @param roundTripTicks until a majority has answered

@@ -65,7 +65,7 @@ final class AtomicWrite implements Draft {
     private boolean hasGrown;
     private boolean isDiscarded;
     private boolean isNoted;
-    /// What has ended a script. Its runner may have caught or wrapped it.
+    /// The failure that has ended a script. Its runner may have caught or wrapped it.
     private @Nullable RuntimeException interruption;
 
     AtomicWrite(OpenEntry entry, CommandExecutor execution, ChangedKeyspace keyspace,

@@ -6,7 +6,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.pubsub.ChannelPermissions;
 import org.jspecify.annotations.Nullable;
 
-/// What a command requires of its user before it starts. Its requests to the store are checked in
+/// The permissions that a command needs before it starts. Its requests to the store are checked in
 /// any case.
 public enum AccessRequirement {
     /// Every client that has logged in may use the command. It tells nothing of keys.

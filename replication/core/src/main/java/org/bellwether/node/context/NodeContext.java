@@ -14,7 +14,7 @@ import org.bellwether.storage.Stamp;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
-/// What every part of a node may ask of the node as a whole. Through it, a part reaches Raft and
+/// The services that a node offers to each of its parts. Through it, a part reaches Raft and
 /// the log without depending on the classes that drive them. All methods are called on the loop.
 public interface NodeContext {
     /// Returns Raft while the node is running, and null before and after that. Any call that

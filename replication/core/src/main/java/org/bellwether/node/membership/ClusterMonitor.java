@@ -155,7 +155,7 @@ public final class ClusterMonitor {
 
     // Their condition.
 
-    /// Called for every message from a peer. A replica that has lost the leader serves nobody, so
+    /// Called for every message from a peer. A replica without a leader serves no client, so
     /// its pings must not make it look up.
     public void heard(NodeId from, PeerMessage message) {
         if (message instanceof PeerMessage.Ping || message instanceof PeerMessage.Pong) return;

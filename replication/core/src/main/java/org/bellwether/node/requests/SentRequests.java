@@ -183,7 +183,7 @@ public final class SentRequests {
                     if (!acceptance.hasRun()) acceptance.release();
                 }
             }
-            // Whoever still waits has a receipt without the whole outcome, and needs the reply. A
+            // A waiting caller has a receipt without the whole outcome, and needs the reply. A
             // leader that has handed over still sends it.
             relyOnReply(request, Cause.LARGE_REPLY);
         });

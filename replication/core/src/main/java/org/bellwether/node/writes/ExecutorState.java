@@ -3,7 +3,7 @@ package org.bellwether.node.writes;
 import java.util.List;
 import org.bellwether.node.requests.PendingWrite;
 
-/// What a [WriteExecutor] is doing between two turns of the loop. Later writes wait unless it is
+/// The state of a [WriteExecutor] between two turns of the loop. Later writes wait unless it is
 /// idle.
 ///
 /// ```

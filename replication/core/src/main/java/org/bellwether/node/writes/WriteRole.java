@@ -3,7 +3,7 @@ package org.bellwether.node.writes;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Raft;
 
-/// What this node does with the writes in its [Inbox]. A candidate or a learner acts as a follower.
+/// Handles the writes in the node's [Inbox]. A candidate or a learner acts as a follower.
 ///
 /// ```
 /// Follower → Leader    the node wins an election
