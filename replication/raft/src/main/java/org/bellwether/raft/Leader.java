@@ -20,6 +20,8 @@ final class Leader implements Role {
     private long termStart;
     private long commitIndexMax = Long.MAX_VALUE;
     private int heartbeatTicks;
+    /// How long this leader has waited for its disk while the other voters could do without it.
+    private int replaceableTicks;
 
     private @Nullable NodeId transferTo;
     private int transferTicks;
@@ -342,10 +344,12 @@ final class Leader implements Role {
             stepDownAfterRemoval();
             return;
         }
-        // A sole voter continues to serve reads: no other node can lead instead.
-        if (core.diskHangs() && !core.electorate().isSole(core.self)) {
-            // Tries to hand over first, and steps down if that has failed.
-            if (core.unsyncedTicks() > 2 * electionTicks || !startTransfer(null)) {
+        replaceableTicks = isReplaceable()
+                ? Math.min(replaceableTicks + 1, core.unsyncedTicks())
+                : 0;
+        if (replaceableTicks > electionTicks) {
+            // The disk hangs. The leader tries to hand over, and steps down if that has failed.
+            if (replaceableTicks > 2 * electionTicks || !startTransfer(null)) {
                 core.becomeFollower(core.term(), null);
                 return;
             }
@@ -361,6 +365,18 @@ final class Leader implements Role {
             for (var follower : followers.values())
                 follower.heartbeatSent(rounds.latest());
         }
+    }
+
+    /// Whether the other voters may be able to elect a successor, for which they must sync their
+    /// votes. Otherwise a leader whose disk hangs stays, because it can at least serve reads.
+    private boolean isReplaceable() {
+        return core.electorate().isMajority(id -> !id.equals(core.self) && !diskHangsOn(id));
+    }
+
+    private boolean diskHangsOn(NodeId peer) {
+        var follower = followers.get(peer);
+        return follower != null && isHeard(peer)
+                && follower.unsyncedTicks > core.config.electionTicksMin() / 2;
     }
 
     // Reads.

@@ -39,6 +39,8 @@ final class Progress {
 
     /// Ticks since the last message of the current term.
     int silentTicks;
+    /// Ticks for which the follower has held entries without acknowledging any of them.
+    long unsyncedTicks;
     boolean heardEver;
     /// The latest heartbeat round that the follower has answered.
     long echoedRound;
@@ -95,7 +97,10 @@ final class Progress {
     }
 
     void acknowledged(long index) {
-        if (index > match) stalledHeartbeats = 0;
+        if (index > match) {
+            stalledHeartbeats = 0;
+            unsyncedTicks = 0;
+        }
         match = Math.max(match, index);
         next = Math.max(next, match + 1);
         received = Math.max(received, match);
@@ -157,6 +162,7 @@ final class Progress {
 
     void tick() {
         if (silentTicks < Integer.MAX_VALUE) silentTicks++;
+        unsyncedTicks = received > match ? unsyncedTicks + 1 : 0;
     }
 
     void heard() {

@@ -124,6 +124,38 @@ class HintTest {
     }
 
     @Test
+    void leaderStaysWhileAllDisksHang_evenIfItsOwnRecoversLast() {
+        hangAllDisks();
+        recoverDisksOfFollowers();
+        cores.run(ELECTION_TICKS / 2);
+        assertTrue(leader.raft().acceptsProposals());
+        assertEquals(1, leader.raft().term());
+    }
+
+    @Test
+    void leaderHandsOverOnceOnlyItsOwnDiskHangs() {
+        hangAllDisks();
+        recoverDisksOfFollowers();
+        cores.run(ELECTION_TICKS + 2);
+        assertFalse(leader.raft().leads());
+    }
+
+    private void hangAllDisks() {
+        cores.all.forEach(core -> core.diskWaits = true);
+        leader.propose("a");
+        cores.run(5 * ELECTION_TICKS);
+        assertTrue(leader.raft().acceptsProposals());
+    }
+
+    private void recoverDisksOfFollowers() {
+        for (var follower : cores.others(leader)) {
+            follower.diskWaits = false;
+            follower.sync();
+        }
+        cores.settle();
+    }
+
+    @Test
     void leaderWithASlowDiskStays() {
         leader.diskWaits = true;
         for (int i = 0; i < 20; i++) {
