@@ -164,6 +164,15 @@ class WaitBoundsTest {
     }
 
     @Test
+    void leaderStaysIfAllDisksStall() {
+        play(run -> {
+            run.cluster.running().forEach(node -> run.cluster.hangLog(node, 4 * SECOND));
+            run.cluster.pass(10 * SECOND);
+            run.requireSameLeader();
+        });
+    }
+
+    @Test
     void leaderStaysIfAllDisksAreSlow() {
         play(run -> {
             run.cluster.running().forEach(run::slowDisks);

@@ -95,6 +95,8 @@ public final class Node {
         parts.transport().start(wiring.newReceiver(driver));
         wiring.cluster.follow(driver.raft().membership());
         new NodeTicker(parts, wiring, driver).scheduleTick();
+        // Otherwise the node could answer writes, but be unready until its first heartbeat.
+        if (wiring.reads.probeFreshness()) driver.scheduleTurn();
         started.run();
     }
 

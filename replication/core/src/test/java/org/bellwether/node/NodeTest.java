@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,6 +71,18 @@ class NodeTest {
                     assertEquals(writer.self.name(), get(reader, Consistency.LINEARIZABLE));
                 }
             }
+        }
+    }
+
+    @Test
+    void newNodeThatHasAnsweredAWriteIsReadyBeforeItsFirstHeartbeat() throws Exception {
+        var heartbeat = Duration.ofMinutes(1);
+        var config = new ClusterConfig(Duration.ofMillis(10), heartbeat, heartbeat.multipliedBy(5),
+                Duration.ofMillis(50), heartbeat.multipliedBy(20), Duration.ZERO);
+        try (var cluster = new LocalCluster(folder, 1, config)) {
+            var node = cluster.nodes().getFirst();
+            assertInstanceOf(Outcome.Applied.class, put(node, KEY, "1"));
+            assertNull(node.view().notReady());
         }
     }
 
@@ -288,8 +301,8 @@ class NodeTest {
             var old = folder.resolve("old");
             copy(its, old);
             cluster.start(replica.self);
-            put(leader, KEY, "after");
-            awaitCaughtUp(cluster);
+            assertInstanceOf(Outcome.Applied.class,
+                    leader.store.write(new Command.Put(KEY, KEY), Ack.ALL, TIMEOUT).join());
             var again = cluster.nodes().stream()
                     .filter(each -> each.self.equals(replica.self)).findFirst().orElseThrow();
             again.stop();
