@@ -17,9 +17,13 @@ public final class RecentSyncs {
         lastNanos = endNanos;
     }
 
+    public long nanosSinceLast(long nowNanos) {
+        return nowNanos - lastNanos;
+    }
+
     /// Returns the durations in ascending order, or none if they are too few or too old to judge.
     public int[] sortedMillis(long nowNanos) {
-        return count < KEPT || nowNanos - lastNanos > AGE_MAX_NANOS
+        return count < KEPT || nanosSinceLast(nowNanos) > AGE_MAX_NANOS
                 ? new int[0]
                 : Arrays.stream(millis).sorted().toArray();
     }

@@ -93,9 +93,12 @@ final class VitalsExchange {
         int peersNeeded = voters.size() / 2;
         boolean hasRoundTrip = !isBusy && peersNeeded > 0 && roundTrips.length >= peersNeeded;
         int[] millis = syncs.sortedMillis(nowNanos);
+        // Idleness is no evidence: it neither makes a disk slow, nor cures a slow one.
+        boolean judgesDisk = syncs.nanosSinceLast(nowNanos) <= electionNanos * 3 / 2
+                || diagnosis.has(self, Diagnosis.Symptom.SLOW_DISK);
         return new Vitals(voters.contains(self) ? roundTrips.length : Vitals.UNKNOWN,
                 hasRoundTrip ? roundTrips[peersNeeded - 1] : Vitals.UNKNOWN,
-                millis.length == 0 ? Vitals.UNKNOWN : millis[0],
+                millis.length == 0 || !judgesDisk ? Vitals.UNKNOWN : millis[0],
                 millis.length == 0 ? Vitals.UNKNOWN : millis[millis.length / 2]);
     }
 }
