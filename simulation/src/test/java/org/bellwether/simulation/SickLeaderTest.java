@@ -118,6 +118,76 @@ class SickLeaderTest {
         }));
     }
 
+    /// A link counts as broken after a second of silence, so this is under two seconds of evidence.
+    @Test
+    void leadershipStaysIfALinkBreaksBriefly() {
+        play(scenario(cluster -> {
+            work(cluster, 2);
+            int leader = cluster.awaitLeader();
+            for (int i = 0; i < 3; i++) {
+                cluster.network.block(cluster.after(leader), leader);
+                cluster.world.after(2_200 * MILLI, cluster::heal);
+                expectNoElection(cluster, 4);
+            }
+        }));
+    }
+
+    @Test
+    void aFewSlowSyncsBeforeIdlenessAreNoSlowDisk() {
+        play(scenario(cluster -> {
+            work(cluster, 2);
+            int leader = cluster.awaitLeader();
+            Fault.DISK.set(cluster, leader, 120 * MILLI);
+            work(cluster, 1);
+            cluster.pass(1_200 * MILLI);
+            Fault.DISK.set(cluster, leader, 0);
+            cluster.pass(5 * SECOND);
+            expectNamed(cluster, Fault.DISK.warning);
+            cluster.expect("the leader stays", cluster.node(leader).leads());
+        }));
+    }
+
+    @Test
+    void idlenessDoesNotCureASlowDisk() {
+        play(scenario(cluster -> {
+            Fault.DISK.set(cluster, PREFERRED, 200 * MILLI);
+            work(cluster, 8);
+            long term = cluster.raft(PREFERRED).term();
+            cluster.pass(25 * SECOND);
+            cluster.expect("no election is held", cluster.raft(PREFERRED).term() == term);
+            expectNamed(cluster, Fault.DISK.warning, PREFERRED);
+            cluster.expect("another node leads", !cluster.node(PREFERRED).leads());
+        }).with(Option.ZONES));
+    }
+
+    @Test
+    void aPreferredLeaderWithABrokenLinkDoesNotAskToLead() {
+        play(scenario(cluster -> {
+            work(cluster, 12);
+            cluster.network.block(PREFERRED, cluster.after(PREFERRED));
+            cluster.awaitLeaderBut(PREFERRED);
+            expectNoElection(cluster, 25);
+        }).with(Option.ZONES));
+    }
+
+    @Test
+    void aLeaderWithLargeRequestsMayPauseForAlmostThreeSeconds() {
+        play(scenario(cluster -> {
+            var leader = cluster.node(cluster.awaitLeader());
+            long term = cluster.raft(leader.index()).term();
+            // A leader that was punctual for this long would otherwise be suspected early.
+            work(cluster, 12);
+            leader.onLoop(it -> it.memory().newReservation().resize(32 << 20));
+            work(cluster, 1);
+            for (int i = 0; i < 5; i++) {
+                leader.stopFor(2_800 * MILLI);
+                cluster.pass(4 * SECOND);
+                cluster.expect("the leader stays", cluster.raft(leader.index()).term() == term);
+            }
+            cluster.stop(leader.index());
+        }));
+    }
+
     @Test
     void aBusyLoopIsNoSlowLink() {
         play(scenario(cluster -> expectNoElectionWhileBusy(cluster, cluster.awaitLeader(), 12)));
@@ -182,18 +252,18 @@ class SickLeaderTest {
         }).with(Option.VERSION_4));
     }
 
-    private static Scenario scenario(Consumer<ScriptedCluster> script) {
+    static Scenario scenario(Consumer<ScriptedCluster> script) {
         return Scenario.of("handover", script).with(Option.DEFAULT_SETTINGS);
     }
 
-    private static void play(Scenario scenario) {
+    static void play(Scenario scenario) {
         var report = Simulation.run(1, Wiring.REAL.withScenario(scenario), false);
         assertNull(report.violation());
         assertNull(report.missedStep());
     }
 
     /// Lets time pass, with 20 writes a second.
-    private static void work(ScriptedCluster cluster, int seconds) {
+    static void work(ScriptedCluster cluster, int seconds) {
         for (int i = 0; i < 20 * seconds; i++) {
             var _ = cluster.send(Math.max(0, cluster.leaderBut(-1)), new Command.Put(KEY, KEY));
             cluster.pass(SECOND / 20);
@@ -222,7 +292,7 @@ class SickLeaderTest {
         }
     }
 
-    private static <T> T ask(ScriptedCluster cluster, int node, Function<KeyValueStore, T> query) {
+    static <T> T ask(ScriptedCluster cluster, int node, Function<KeyValueStore, T> query) {
         var answer = new CompletableFuture<T>();
         cluster.node(node).onLoop(it -> answer.complete(query.apply(it.store())));
         cluster.await("the node answers", answer::isDone);
