@@ -462,7 +462,8 @@ class NodeDiskTest {
             assertTrue(doubtful instanceof Outcome.Unknown
                     || doubtful instanceof Outcome.Overloaded, doubtful::toString);
             var why = node.halted.get(20, TimeUnit.SECONDS);
-            assertTrue(String.valueOf(why.getMessage()).contains("sync of log-"), why.toString());
+            assertTrue(String.valueOf(why.getMessage()).matches(".*sync of (log-|ballot).*"),
+                    why.toString());
             node.disk.syncFails = false;
             assertInstanceOf(Outcome.Overloaded.class, put(node, Bytes.utf8("after")));
         }

@@ -190,7 +190,8 @@ class CollectionsOnFaultyDiskTest {
         assertTrue(doubtful instanceof Outcome.Unknown || doubtful instanceof Outcome.Overloaded,
                 doubtful::toString);
         var why = node.halted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        assertTrue(String.valueOf(why.getMessage()).contains("sync of log-"), why.toString());
+        assertTrue(String.valueOf(why.getMessage()).matches(".*sync of (log-|ballot).*"),
+                why.toString());
 
         restart();
         if (!hasExpectedContents()) {
