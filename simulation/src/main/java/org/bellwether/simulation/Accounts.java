@@ -36,6 +36,8 @@ final class Accounts {
     private static final double RATE_MAX = 17.0 / 16 * 1.07;
     /// The date in the log may differ so much from the leader's wall clock.
     private static final long DATE_ERROR_MILLIS = 150;
+    /// A leader corrects a date that is further behind its wall clock.
+    private static final long DATE_LAG_MILLIS_MAX = 100;
 
     private final World world;
     private final Chance chance;
@@ -251,29 +253,37 @@ final class Accounts {
         var key = Bytes.utf8("expiring " + keysMade++);
         long stays = chance.between(30, 1_500);
         long called = world.now();
+        long wall = wallClocks.earliestMillis();
         var put = new Command.Put(key, key, Condition.ALWAYS, new Expiry.In(stays), false);
         write(put, outcome -> {
-            if (outcome instanceof Outcome.Applied) follow(key, called, stays);
+            if (outcome instanceof Outcome.Applied applied)
+                follow(key, called, stays, dateLag(applied, wall));
         });
     }
 
+    /// Returns by how much the date of a write was behind the wall clock at its call.
+    private long dateLag(Outcome.Applied write, long wallMillis) {
+        long date = invariants.tables().dateOf(write.at().number());
+        return date == 0 ? 0 : Math.clamp(wallMillis - date, 0, DATE_LAG_MILLIS_MAX);
+    }
+
     /// Reads the key until it is gone.
-    private void follow(Bytes key, long called, long stays) {
+    private void follow(Bytes key, long called, long stays, long dateLag) {
         if (stopped) return;
         boolean wasGone = invariants.tables().isGone(key);
         read(new Read.Get(key), outcome -> {
             if (!(outcome instanceof Outcome.Applied applied)) {
-                world.after(THINK, () -> follow(key, called, stays));
+                world.after(THINK, () -> follow(key, called, stays, dateLag));
             } else if (applied.result() instanceof Result.Found) {
                 if (wasGone) world.violated(key + " is there, although it had expired");
-                world.after(chance.untilNext(5 * THINK), () -> follow(key, called, stays));
+                world.after(chance.untilNext(5 * THINK), () -> follow(key, called, stays, dateLag));
             } else {
-                checkExpiry(key, called, stays);
+                checkExpiry(key, called, stays, dateLag);
             }
         });
     }
 
-    private void checkExpiry(Bytes key, long called, long stays) {
+    private void checkExpiry(Bytes key, long called, long stays, long dateLag) {
         world.counts().count(FaultCounts.Kind.EXPIRED);
         if (!invariants.tables().isGone(key))
             world.violated(key + " is gone, but has not expired");
@@ -282,8 +292,8 @@ final class Accounts {
                 || world.counts().get(FaultCounts.Kind.WALL_CLOCK_JUMPS) > 0
                         && world.counts().get(FaultCounts.Kind.RESTARTS) > 0;
         double passed = (world.now() - called) / 1e6 * RATE_MAX + 2;
-        // So does a wall clock that has drifted ahead of the logged date, which is 100 ms at most.
-        if (world.counts().get(FaultCounts.Kind.RESTARTS) > 0) passed += 100;
+        // A restarted leader counts from the logged date, and cannot tell its lag from downtime.
+        if (world.counts().get(FaultCounts.Kind.RESTARTS) > 0) passed += dateLag;
         if (!jumped && passed < stays) {
             world.violated(
                     key + " was to stay for " + stays + " ms, and was gone after "

@@ -254,6 +254,12 @@ final class TableRules {
         return index + 1;
     }
 
+    /// Returns the date of the entry that created this revision; 0 if it has none or is not applied.
+    long dateOf(long revision) {
+        int entry = entryOf(revision);
+        return entry > applications.size() ? 0 : applications.get(entry - 1).stamp().dateMillis();
+    }
+
     int appliedThrough() {
         return applications.size();
     }

@@ -153,6 +153,18 @@ class ClusterClockTest {
                 "a wall clock that was set back counts as no time");
     }
 
+    /// The log is the same as after a downtime of that length.
+    @ParameterizedTest
+    @ValueSource(longs = {0, 74, 100, 101, HOUR})
+    void restartCountsAtMostATenthOfASecondOfDriftAsDowntime(long drift) {
+        clock.applied(new Stamp(5_000, START), true, millis * NANOS);
+        wall.addAndGet(drift);
+        var restarted = new ClusterClock(wall::get);
+        restarted.applied(stamp(), false, millis * NANOS);
+        assertEquals(new Stamp(5_000 + (drift <= 100 ? drift : 0), START + drift),
+                restarted.stamp(millis * NANOS));
+    }
+
     /// A node with a wrong wall clock must not end durations early when it leads.
     @Test
     void leadersTimeReplacesTheEstimateOfTheWallClock() {
