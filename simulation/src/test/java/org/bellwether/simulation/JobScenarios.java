@@ -30,20 +30,17 @@ final class JobScenarios {
     /// Like [#OWN_NODE_CRASHES], for jobs from a sorted set or a script.
     static final List<Scenario> OTHER_TAKES = List.of(crashAfter("BZPOPMIN"),
             crashAfter("ZRANGEBYSCORE"), crashAfter("LRANGE"));
-    /// A worker's node goes before it has noticed that the worker's second node is silent.
+    /// One of a worker's two nodes goes before the first has noticed that the second is silent.
     static final List<Scenario> DEPARTURES = Stream
             .of(Scenario.of("removal after a silent failure", JobScenarios::removeAfterFreeze),
+                    Scenario.of("removal of a silent node", JobScenarios::removeFrozenNode),
                     Scenario.of("stop after a silent failure", JobScenarios::stopAfterFreeze))
             .map(scenario -> scenario.withNodes(5).withClients(ClientKind.JOBS)).toList();
     /// A node with busy workers leaves a healthy cluster.
-    static final Scenario PLANNED_REMOVAL = Scenario.of("planned removal", cluster -> {
-        cluster.pass(World.SECOND);
-        cluster.await(FaultCounts.Kind.JOBS_STARTED);
-        int node = cluster.after(cluster.awaitLeader());
-        var outcome = cluster.send(node, removalOf(cluster.node(node)));
-        cluster.pass(World.SECOND);
-        cluster.expect("the removal has not waited for the pops' timers", outcome.isDone());
-    }).withNodes(4).withClients(ClientKind.HEALTHY_JOBS);
+    static final List<Scenario> PLANNED_REMOVALS = Stream
+            .of(Scenario.of("removal of a follower", cluster -> leave(cluster, cluster::after)),
+                    Scenario.of("removal of the leader", cluster -> leave(cluster, node -> node)))
+            .map(scenario -> scenario.withNodes(4).withClients(ClientKind.HEALTHY_JOBS)).toList();
 
     private JobScenarios() {}
 
@@ -64,6 +61,16 @@ final class JobScenarios {
         cluster.await(FaultCounts.Kind.PLANNED_RESTARTS);
     }
 
+    private static void leave(ScriptedCluster cluster, UnaryOperator<Integer> nodeOfLeader) {
+        cluster.pass(World.SECOND);
+        cluster.await(FaultCounts.Kind.JOBS_STARTED);
+        int node = nodeOfLeader.apply(cluster.awaitLeader());
+        var outcome = cluster.send(node, removalOf(cluster.node(node)));
+        cluster.pass(World.SECOND);
+        cluster.expect("the removal has not waited for the pops' timers", outcome.isDone());
+        cluster.pass(World.SECOND);
+    }
+
     private static void crashAtJob(ScriptedCluster cluster, UnaryOperator<Integer> victimOfHost) {
         jobs(cluster).dropNextJob(host -> {
             cluster.node(victimOfHost.apply(host.index())).crash(false);
@@ -75,6 +82,12 @@ final class JobScenarios {
     private static void removeAfterFreeze(ScriptedCluster cluster) {
         var host = freezeSecondNode(cluster);
         var _ = cluster.send(host.index(), removalOf(host));
+        cluster.pass(3 * World.SECOND);
+    }
+
+    private static void removeFrozenNode(ScriptedCluster cluster) {
+        int host = freezeSecondNode(cluster).index();
+        var _ = cluster.send(host, removalOf(cluster.node(cluster.after(host))));
         cluster.pass(3 * World.SECOND);
     }
 

@@ -42,7 +42,7 @@ class PlantedBugsTest {
     @Test
     void departureFromAHealthyClusterRepeatsNoJob() {
         ScenarioRuns.assertRealCodePasses(JobScenarios.PLANNED_RESTART);
-        ScenarioRuns.assertRealCodePasses(JobScenarios.PLANNED_REMOVAL);
+        JobScenarios.PLANNED_REMOVALS.forEach(ScenarioRuns::assertRealCodePasses);
     }
 
     /// The clients' answers and the final tables are enough to find these bugs.

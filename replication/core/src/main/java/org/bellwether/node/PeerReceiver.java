@@ -30,6 +30,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
             cluster.heard(from, message);
+            failures.heard(from);
             switch (message) {
                 case PeerMessage.Consensus(var about) -> driver.received(from, about);
                 case PeerMessage.Forward forward -> writes.received(from, forward);

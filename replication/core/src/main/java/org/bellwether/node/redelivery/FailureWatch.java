@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.transport.PeerMessage;
 
 /// Notices failures that can make a worker drop a job which it was sent. That of any node counts: a
 /// worker may record its job through a second connection, which a proxy has routed there.
@@ -20,10 +22,13 @@ public final class FailureWatch {
     private static final long AFTERMATH_NANOS = Duration.ofSeconds(4).toNanos();
     /// Those checks take much longer if they must time out.
     private static final long SILENT_AFTERMATH_NANOS = Duration.ofSeconds(26).toNanos();
+    /// No node reaches this tick, so the answer is not measured as a round trip.
+    private static final PeerMessage PROBE = new PeerMessage.Ping(Long.MAX_VALUE);
 
     private final Loop loop;
     private final NodeContext context;
-    /// When each member was last heard, unless it has stopped or failed.
+    /// When each member was last heard, unless it has stopped or failed. A removed one stays until
+    /// it is [#heard] again, because it may have failed just before its removal.
     private final Map<NodeId, Long> heardNanos = new TreeMap<>();
     /// Since when members are silent.
     private final Map<NodeId, Long> silentNanos = new TreeMap<>();
@@ -78,7 +83,7 @@ public final class FailureWatch {
         if (node.notReady() == null) readyNanos = nowNanos;
         boolean lags = staleness != null && staleness.toNanos() >= SILENCE_NANOS;
         if (lags && readyNanos > 0 && nowNanos - readyNanos >= SILENCE_NANOS) noteFailure();
-        heardNanos.keySet().removeIf(id -> gone.contains(id) || !isMember(id));
+        heardNanos.keySet().removeAll(gone);
         for (var peer : cluster.members()) {
             var silence = peer.sinceHeard();
             var id = peer.member().id();
@@ -118,9 +123,25 @@ public final class FailureWatch {
         return linked.contains(peer) && !silentNanos.containsKey(peer);
     }
 
+    /// Asks removed nodes for a sign of life. Their links stay open for at least a heartbeat.
+    ///
+    /// @param answersPings a node that does not is taken to be alive
+    void probeRemoved(Predicate<NodeId> answersPings) {
+        heardNanos.keySet().removeIf(id -> !isMember(id) && !answersPings.test(id));
+        for (var id : heardNanos.keySet()) {
+            if (!isMember(id)) context.send(id, PROBE);
+        }
+    }
+
+    /// A node that is heard after its removal has left without a failure.
+    public void heard(NodeId node) {
+        if (!isMember(node)) heardNanos.remove(node);
+    }
+
     /// A peer has announced that it stops.
     public void stops(NodeId peer) {
         gone.add(peer);
+        heardNanos.remove(peer);
     }
 
     /// A second link shows that the first has ended unnoticed, as it does at a power loss.

@@ -11,6 +11,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
@@ -209,6 +210,7 @@ public final class Redelivery implements PopTracker {
     /// @param isLeaving whether the node is about to be removed, and cannot wait for its timers
     public void onTick(Raft raft, boolean isLeaving) {
         failures.onTick();
+        failures.probeRemoved(this::answersPings);
         kept = parts.machine().catalog().kept();
         long now = failures.nowNanos();
         if (!stops.endsQuorum()) lastTimelyNumber = lastNumber;
@@ -225,6 +227,11 @@ public final class Redelivery implements PopTracker {
                 writeConfirmations();
         }
         sweep.onTick(raft);
+    }
+
+    private boolean answersPings(NodeId node) {
+        return parts.machine().version() >= RulesVersion.V7
+                && !node.equals(parts.settings().self());
     }
 
     /// A pop is decided early only if no unnoticed failure can have made its worker drop it.
