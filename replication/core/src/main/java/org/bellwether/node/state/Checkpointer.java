@@ -32,6 +32,8 @@ final class Checkpointer {
     private long retryNanos;
     private boolean flushing;
     private boolean compacting;
+    /// A regular flush would displace the last one while that waits for the log.
+    private boolean stopping;
     /// The last index for which compaction had no effect, so that it is not requested again in
     /// vain.
     private long compactedThrough;
@@ -96,7 +98,7 @@ final class Checkpointer {
     }
 
     private boolean isFlushDue(long nowNanos) {
-        if (storage.durableIndex() >= storage.appliedIndex()) return false;
+        if (stopping || storage.durableIndex() >= storage.appliedIndex()) return false;
         boolean forSpace = logWriter.isFull() && nowNanos - flushNanos >= RETRY_NANOS;
         return forSpace || bytesApplied - bytesAtFlush >= flushBytes()
                 || nowNanos - flushNanos >= config.flushAfter().toNanos();
@@ -136,6 +138,7 @@ final class Checkpointer {
             done.run();
             return;
         }
+        stopping = true;
         flusher.flush(done, _ -> done.run());
     }
 
