@@ -192,6 +192,23 @@ class SeveralNodesTest {
         cluster.awaitReady();
     }
 
+    @Test
+    void waitaofCountsNoDiskThatStalls() throws IOException {
+        var writer = connect(replica);
+        var stall = replica.holdDisk();
+        try {
+            writer.say("SET k v");
+            assertEquals(List.of(0L, 1L), writer.say("WAITAOF 0 1 0"));
+            assertEquals(List.of(0L, 1L), writer.say("WAITAOF 1 2 200"));
+            client.say("SET k w");
+            assertEquals(List.of(1L, 1L), client.say("WAITAOF 1 1 0"));
+            assertEquals(List.of(1L, 1L), client.say("WAITAOF 1 2 200"));
+        } finally {
+            stall.countDown();
+        }
+        assertEquals(List.of(1L, 2L), writer.say("WAITAOF 1 2 0"));
+    }
+
     private void pushJob() throws IOException {
         client.say("CONFIG SET redeliver-prefixes jobs");
         client.say("RPUSH jobs one");
