@@ -20,7 +20,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
+import org.bellwether.api.Read;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.node.LocalCluster;
@@ -184,6 +186,10 @@ class SeveralNodesTest {
                 other.say("SET k" + i + " " + value);
             await("an unready node", () -> leader.view().notReady() != null);
             assertEquals("the node's disk does not answer", leader.view().notReady());
+            var read = leader.store.read(new Read.Get(Bytes.utf8("k")), Consistency.LINEARIZABLE,
+                    Duration.ofMillis(100));
+            assertEquals(new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
+                    "this node's disk does not answer; use another node"), read.join());
             client.assertEnded();
             worker.assertEnded();
         } finally {

@@ -75,7 +75,7 @@ final class NodeTicker {
         wiring.delays.add(wiring.grace.onHeartbeat(now));
         if (!wiring.grace.isActive(now)) {
             wiring.writes.expire(raft, now);
-            wiring.reads.expire(now);
+            wiring.reads.expire(now, wiring.disk.blocksEntries());
         }
         wiring.writes.onHeartbeat(raft);
         wiring.largeValues.onHeartbeat(now);

@@ -82,9 +82,7 @@ final class LinearizableReads {
     }
 
     /// Answers overdue reads. Their tickets stay, since they may still prove freshness.
-    void expire(long nowNanos) {
-        var late = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
-                "no leader confirmed the read in time, or this node is too far behind");
+    void expire(long nowNanos, Outcome late) {
         for (var batch : batches)
             PendingCall.expire(batch.reads, nowNanos, late);
         // If several tickets have no waiting reads, the newest is enough: it proves more.

@@ -227,8 +227,11 @@ public final class Reads {
         return linearizable.size() + afterWrite.size() + readAhead.size() + scheduler.size();
     }
 
-    public void expire(long nowNanos) {
-        linearizable.expire(nowNanos);
+    public void expire(long nowNanos, boolean isBlockedByDisk) {
+        var why = isBlockedByDisk
+                ? "this node's disk does not answer; use another node"
+                : "no leader confirmed the read in time, or this node is too far behind";
+        linearizable.expire(nowNanos, new Outcome.Overloaded(Busy.NO_LEADER, why));
         afterWrite.expire(nowNanos);
         readAhead.expire(nowNanos);
         scheduler.expire(nowNanos);
