@@ -3,6 +3,7 @@ package org.bellwether.simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.bellwether.api.Member;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.BiasedQuorum;
@@ -32,6 +33,10 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
             + "|took effect in another order|were answered wrongly|contradict each other";
 
     static List<PlantedBug> all() {
+        return Stream.concat(general().stream(), StalledLogBugs.all().stream()).toList();
+    }
+
+    private static List<PlantedBug> general() {
         return List.of(
                 new PlantedBug("ack before sync", ReplicationScenarios.SLOW_DISKS,
                         "which its disk has not synced",
