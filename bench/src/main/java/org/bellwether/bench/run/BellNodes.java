@@ -3,15 +3,17 @@ package org.bellwether.bench.run;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Three nodes of Bellwether, started as a user does: one with `--new`, and two with `--join`.
 final class BellNodes {
     static final String MEMORY_LIMIT = "4g";
+    static final String DEPLOYED_MEMORY_LIMIT = "2g";
     private static final Duration START_MAX = Duration.ofMinutes(2);
 
     private final Launcher launcher;
@@ -24,6 +26,9 @@ final class BellNodes {
     /// The first of the ports at which the nodes reach each other.
     private int advertisedPeer;
     private String firstTerm = "";
+    private IntFunction<List<String>> prefix = _ -> List.of();
+    private @Nullable TlsLogin login;
+    private boolean spreadsClients;
     private final List<Process> processes = new ArrayList<>();
 
     /// Builds the checkout if necessary, and starts nothing yet.
@@ -52,6 +57,30 @@ final class BellNodes {
         BenchCluster.await("the proxy", START_MAX, () -> proxy.output().contains("ready"));
     }
 
+    /// Puts words before the command of each node that starts later, such as those of `env`.
+    void addPrefix(IntFunction<List<String>> words) {
+        var inner = prefix;
+        prefix = node -> Stream.concat(words.apply(node).stream(), inner.apply(node).stream())
+                .toList();
+    }
+
+    /// Starts the nodes as the manual says for production: with TLS, a login and redelivery for all
+    /// queues. Their disks are slowed, and the clients are spread over all nodes.
+    ServerGroup startDeployed(String name) {
+        startDeployedWithoutTls(name);
+        return secure(name);
+    }
+
+    ServerGroup startDeployedWithoutTls(String name) {
+        var disk = new FsyncDelay(launcher, FsyncDelay.DEPLOYED);
+        addPrefix(_ -> disk.prefix());
+        spreadsClients = true;
+        startAll(name);
+        admin("config", "redeliver-all", "yes");
+        return group(name, 0);
+    }
+
+    /// Starts the nodes with their defaults. The leader gets all clients.
     ServerGroup startAll(String name) {
         return startAll(name, resp, _ -> List.of());
     }
@@ -71,11 +100,16 @@ final class BellNodes {
         BenchCluster.await("three voters", START_MAX,
                 () -> status().split("\"voter\": ?true", -1).length == 4);
         firstTerm = term();
-        return new ServerGroup(name, port, List.copyOf(processes), List.of(), true);
+        return new ServerGroup(name, port, List.copyOf(processes), true);
+    }
+
+    /// Runs a command of `bell` through the first node, and returns its output.
+    String admin(Object... words) {
+        return launcher.run(bell, List.of(words), "--node", at(http), "--timeout", "30s");
     }
 
     private String status() {
-        return launcher.run(bell, "status", "--json", "--node", at(http));
+        return admin("status", "--json");
     }
 
     private String term() {
@@ -89,13 +123,13 @@ final class BellNodes {
 
     /// Starts a node, and returns when it has answered a linearizable read.
     Process start(int node, List<String> how) {
-        var program = launcher.start(bell, "serve", how, "--dir", folder.resolve("n" + node),
+        var program = launcher.start(prefix.apply(node), bell, "serve", how, "--dir", dirOf(node),
                 "--memory-limit", memoryLimit, "--http", at(http + node), "--resp",
                 at(resp + node),
                 "--peer", at(peer + node), "--advertise-peer", at(advertisedPeer + node));
         BenchCluster.await("a node", START_MAX, () -> {
             if (!program.process().isAlive()) throw new IllegalStateException(program.output());
-            return RedisLine.answers(resp + node, "EXISTS", "absent").equals(":0");
+            return RedisLine.answers(resp + node, login, "EXISTS", "absent").equals(":0");
         });
         return program.process();
     }
@@ -121,25 +155,32 @@ final class BellNodes {
     /// Makes another node the leader, and returns the group that begins with it.
     ServerGroup transferTo(int node) {
         var name = "n" + (node + 1);
-        launcher.run(bell, "transfer", name, "--node", at(http), "--timeout", "30s");
-        var order = new ArrayList<>(processes);
-        Collections.rotate(order, -node);
-        return new ServerGroup(name, resp + node, order, List.of(), true);
+        admin("transfer", name);
+        return group(name, node);
     }
 
-    /// Requires TLS and logins, and returns the nodes for a user with a prefix.
-    ServerGroup secure(ServerGroup open) {
-        var admin = List.of("--node", at(http), "--timeout", "30s");
-        launcher.run(bell, "secure", "--require", admin);
-        var password = Pattern.compile("password (\\S+)")
-                .matcher(launcher.run(bell, "user", "add", "bench", "--prefix", "key:", admin));
-        if (!password.find()) throw new IllegalStateException("`bell user add` shows no password");
-        // A link that was dialed again may have moved the leadership.
-        launcher.run(bell, "transfer", "n1", admin);
-        return new ServerGroup(open.name(), resp, open.processes(),
-                List.of("--tls", "--cacert", folder.resolve("n0/ca.pem").toString(), "--user",
-                        "bench", "-a", password.group(1)),
+    private ServerGroup group(String name, int leader) {
+        var order = IntStream.range(0, 3).mapToObj(i -> (leader + i) % 3).toList();
+        var ports = order.stream().limit(spreadsClients ? 3 : 1).map(node -> resp + node).toList();
+        return new ServerGroup(name, ports, order.stream().map(processes::get).toList(), login,
                 true);
+    }
+
+    /// Requires TLS and logins.
+    ServerGroup secure(String name) {
+        admin("secure", "--require");
+        var password = Pattern.compile("password (\\S+)")
+                .matcher(admin("user", "add", TlsLogin.USER, "--prefix", ""));
+        if (!password.find()) throw new IllegalStateException("`bell user add` shows no password");
+        login = TlsLogin.of(password.group(1), dirOf(0).resolve("ca.pem"));
+        // A link that was dialed again may have moved the leadership.
+        admin("transfer", "n1");
+        firstTerm = term();
+        return group(name, 0);
+    }
+
+    Path dirOf(int node) {
+        return folder.resolve("n" + node);
     }
 
     int httpPort() {

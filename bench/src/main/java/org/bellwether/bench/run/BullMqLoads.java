@@ -43,7 +43,7 @@ final class BullMqLoads {
         return new Load("BullMQ, jobs " + mode, (servers, time, _) -> {
             var output = launcher.run("env", "NODE_PATH=" + packages.resolve("node_modules"),
                     "node", script, servers.port(), mode, time.toMillis(), jobsMax,
-                    servers.clientOptions());
+                    servers.name().startsWith("PostgreSQL") ? PostgresServers.POOL : List.of());
             var words = output.strip().lines().toList().getLast().split(" ", -1);
             return new Load.Speed(Long.parseLong(words[0]), Double.parseDouble(words[1]),
                     Double.NaN);

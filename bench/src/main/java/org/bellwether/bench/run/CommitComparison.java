@@ -67,7 +67,7 @@ final class CommitComparison {
         RedisLoads.fillKeys(servers, 0, options.keys());
         RedisLoads.fillCollections(servers);
         if (!setting.isEmpty()) {
-            try (var line = new RedisLine(servers.port())) {
+            try (var line = servers.connect(0)) {
                 line.call(List.of("CONFIG", "SET", setting.getFirst(), setting.getLast()));
             }
         }

@@ -1,85 +1,79 @@
 package org.bellwether.bench.run;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.SplittableRandom;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.DoubleStream;
-import java.nio.channels.Selector;
-import java.nio.channels.SelectionKey;
+import java.util.stream.IntStream;
 
-/// A client for loads with several commands, which `redis-benchmark` cannot send. Each connection
-/// repeats a dialogue: it sends the commands of one step together, and waits for their replies.
+/// A client that repeats a dialogue: it sends the commands of one step together, and waits for
+/// their replies.
 final class Dialogue {
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+    private final LoadConnection connection;
+    private final Script script;
+    private final long deadlineNanos;
+    private final DoubleStream.Builder millis = DoubleStream.builder();
+    private final CompletableFuture<DoubleStream> latencies = new CompletableFuture<>();
 
-    private final RedisLine line;
-    private List<List<List<String>>> steps = List.of();
-    private int step;
-    private long beganNanos;
-
-    private Dialogue(RedisLine line) {
-        this.line = line;
+    interface Script {
+        /// Returns the steps of the next dialogue.
+        List<List<List<String>>> next();
     }
 
-    /// Counts each whole dialogue as one request.
-    static Load.Speed repeat(ServerGroup servers, Duration time,
-            Function<SplittableRandom, List<List<List<String>>>> script) throws IOException {
-        var random = new SplittableRandom();
-        var all = new ArrayList<Dialogue>();
-        try (var selector = Selector.open()) {
-            for (int i = 0; i < RedisLoads.CONNECTIONS; i++) {
-                all.add(new Dialogue(new RedisLine(servers.port())));
-                all.getLast().line.socket().configureBlocking(false).register(selector,
-                        SelectionKey.OP_READ, all.getLast());
+    private Dialogue(LoadConnection connection, Script script, long deadlineNanos) {
+        this.connection = connection;
+        this.script = script;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /// Gives each script a connection. The time begins when all have logged in.
+    ///
+    /// @return the latencies of each connection's dialogues
+    static Timings repeat(ServerGroup servers, Duration time, List<Script> scripts)
+            throws IOException {
+        try (var clients = new LoadClients(servers)) {
+            var connections = clients.await(
+                    IntStream.range(0, scripts.size()).mapToObj(clients::connect).toList(),
+                    Duration.ZERO);
+            long began = System.nanoTime();
+            var running = new ArrayList<CompletableFuture<DoubleStream>>();
+            for (int i = 0; i < scripts.size(); i++) {
+                var each = new Dialogue(connections.get(i), scripts.get(i), began + time.toNanos());
+                running.add(each.latencies);
+                clients.execute(each::begin);
             }
-            return run(selector, all, time, () -> script.apply(random));
-        } finally {
-            for (var each : all)
-                each.line.close();
+            var millis = clients.await(running, time);
+            return new Timings(Duration.ofNanos(System.nanoTime() - began),
+                    millis.stream().map(DoubleStream::toArray).toList());
         }
     }
 
-    private static Load.Speed run(Selector selector, List<Dialogue> all, Duration time,
-            Supplier<List<List<List<String>>>> script) throws IOException {
-        var millis = DoubleStream.builder();
-        long began = System.nanoTime();
-        for (var each : all)
-            each.begin(script.get());
-        for (int running = all.size(); running > 0; selector.selectedKeys().clear()) {
-            if (selector.select(SILENCE_MAX.toMillis()) == 0) throw new IOException("no reply");
-            for (var ready : selector.selectedKeys()) {
-                var dialogue = (Dialogue) ready.attachment();
-                if (!dialogue.proceed()) continue;
-                long now = System.nanoTime();
-                millis.add((now - dialogue.beganNanos) / 1e6);
-                if (now - began < time.toNanos())
-                    dialogue.begin(script.get());
-                else
-                    running--;
-            }
+    /// @param millis the latencies of each connection
+    record Timings(Duration time, List<double[]> millis) {
+        Load.Speed speed(int requestsPerDialogue) {
+            var sorted = millis.stream().flatMapToDouble(DoubleStream::of).sorted().toArray();
+            long requests = (long) sorted.length * requestsPerDialogue;
+            return new Load.Speed(requests, requests * 1e9 / time.toNanos(),
+                    sorted[(int) (0.99 * sorted.length)]);
         }
-        double seconds = (System.nanoTime() - began) / 1e9;
-        var sorted = millis.build().sorted().toArray();
-        return new Load.Speed(sorted.length, sorted.length / seconds,
-                sorted[(int) (0.99 * sorted.length)]);
     }
 
-    private void begin(List<List<List<String>>> newSteps) throws IOException {
-        steps = newSteps;
-        step = 0;
-        beganNanos = System.nanoTime();
-        line.send(steps.getFirst());
+    private void begin() {
+        proceed(script.next(), 0, System.nanoTime());
     }
 
-    /// @return whether the dialogue has ended
-    private boolean proceed() throws IOException {
-        if (!line.receive()) return false;
-        if (++step == steps.size()) return true;
-        line.send(steps.get(step));
-        return false;
+    private void proceed(List<List<List<String>>> steps, int step, long beganNanos) {
+        if (step < steps.size()) {
+            connection.send(steps.get(step), () -> proceed(steps, step + 1, beganNanos));
+            return;
+        }
+        long now = System.nanoTime();
+        millis.add((now - beganNanos) / 1e6);
+        if (now - deadlineNanos < 0)
+            begin();
+        else
+            latencies.complete(millis.build());
     }
 }

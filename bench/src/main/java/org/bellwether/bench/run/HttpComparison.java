@@ -26,7 +26,7 @@ final class HttpComparison {
         }
         var nodes = new BellNodes(launcher, options.home());
         var processes = nodes.startAll("bellwether").processes();
-        var ours = new ServerGroup("bellwether", nodes.httpPort(), processes, List.of(), true);
+        var ours = new ServerGroup("bellwether", nodes.httpPort(), processes, true);
         var etcd = new Peers(launcher).etcd("etcd");
         var loads = List.of(load("put"), load("get"));
         var turns = new Turns(options);

@@ -83,9 +83,7 @@ final class Launcher implements AutoCloseable {
 
     /// @param words a list among them stands for its elements
     Program start(Object... words) {
-        var command = Stream.of(words)
-                .flatMap(word -> word instanceof List<?> list ? list.stream() : Stream.of(word))
-                .map(String::valueOf).toList();
+        var command = flatten(List.of(words)).toList();
         try {
             var log = Files.createTempFile(folder, "output-", ".log");
             var builder = new ProcessBuilder(command).directory(folder.toFile())
@@ -98,6 +96,12 @@ final class Launcher implements AutoCloseable {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    private static Stream<String> flatten(Object word) {
+        return word instanceof List<?> list
+                ? list.stream().flatMap(Launcher::flatten)
+                : Stream.of(word.toString());
     }
 
     /// Runs a program to its end, and returns its output.

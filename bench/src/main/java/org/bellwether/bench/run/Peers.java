@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Starts three servers of each system that Bellwether is compared with.
 final class Peers {
@@ -31,11 +33,42 @@ final class Peers {
                 System.getProperty("java.class.path"));
     }
 
+    /// The counterpart of [BellNodes#startDeployed]: TLS to the clients and to the replicas, a
+    /// login, and slowed disks.
+    ///
     /// @param program `redis-server` or `valkey-server`
     /// @param sync    the value of `appendfsync`
+    ServerGroup deployedRedis(String name, String program, String sync) {
+        var folder = launcher.newFolder();
+        var key = folder.resolve("key.pem");
+        var certificate = folder.resolve("certificate.pem");
+        launcher.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=redis", "-addext",
+                "subjectAltName=IP:" + HOST, "-keyout", key, "-out", certificate);
+        var login = TlsLogin.of("benchmark", certificate);
+        var secure = List.of("--port", 0, "--tls-cert-file", certificate, "--tls-key-file", key,
+                "--tls-ca-cert-file", certificate, "--tls-auth-clients", "no", "--tls-replication",
+                "yes", "--user", TlsLogin.USER, "on", ">" + login.password(), "~*", "&*", "+@all");
+        var command = List.of(slowDisk(), redisCommand(program, sync), secure);
+        return primaryWithReplicas(name, _ -> command, login);
+    }
+
+    ServerGroup deployedRedisWithoutTls(String name) {
+        var command = List.of(slowDisk(), redisCommand("redis-server", "always"));
+        return primaryWithReplicas(name, _ -> command, null);
+    }
+
     ServerGroup redis(String name, String program, String sync) {
-        return primaryWithReplicas(name, List.of(program, "--save", "", "--appendonly", "yes",
-                "--appendfsync", sync, "--repl-diskless-sync-delay", "0"));
+        return primaryWithReplicas(name, _ -> redisCommand(program, sync), null);
+    }
+
+    private List<String> slowDisk() {
+        return new FsyncDelay(launcher, FsyncDelay.DEPLOYED).prefix();
+    }
+
+    private static List<String> redisCommand(String program, String sync) {
+        return List.of(program, "--save", "", "--appendonly", "yes", "--appendfsync", sync,
+                "--repl-diskless-sync-delay", "0");
     }
 
     /// Redis with `appendfsync always`, and three Sentinels with Bellwether's election timeout.
@@ -61,31 +94,33 @@ final class Peers {
         var server = launcher.start("redis-server", "--save", "", "--repl-diskless-sync-delay", "0",
                 "--port", port, "--bind", HOST, "--dir", launcher.newFolder());
         BenchCluster.await(name, START_MAX, () -> RedisLine.answers(port, "PING").startsWith("+"));
-        return new ServerGroup(name, port, List.of(server.process()), List.of(), false);
+        return new ServerGroup(name, port, List.of(server.process()), false);
     }
 
     ServerGroup kvrocks(String name) {
-        return primaryWithReplicas(name, List.of("kvrocks", "--rocksdb.write_options.sync", "yes"));
+        return primaryWithReplicas(name,
+                _ -> List.of("kvrocks", "--rocksdb.write_options.sync", "yes"), null);
     }
 
-    private ServerGroup primaryWithReplicas(String name, List<String> command) {
+    private ServerGroup primaryWithReplicas(String name, IntFunction<List<?>> command,
+            @Nullable TlsLogin login) {
         int port = launcher.newPorts();
         var processes = new ArrayList<Process>();
         for (int i = 0; i < 3; i++) {
             int own = port + i;
-            processes.add(launcher
-                    .start(command, "--port", own, "--bind", HOST, "--dir", launcher.newFolder())
-                    .process());
+            processes.add(launcher.start(command.apply(i), login == null ? "--port" : "--tls-port",
+                    own, "--bind", HOST, "--dir", launcher.newFolder()).process());
             var first = i == 0
                     ? new String[]{"PING"}
                     : new String[]{"SLAVEOF", HOST, Integer.toString(port)};
             BenchCluster.await(name, START_MAX,
-                    () -> RedisLine.answers(own, first).startsWith("+"));
+                    () -> RedisLine.answers(own, login, first).startsWith("+"));
         }
         BenchCluster.await("the replicas of " + name, START_MAX,
                 () -> IntStream.of(port + 1, port + 2).allMatch(each -> RedisLine
-                        .answers(each, "INFO", "replication").contains("master_link_status:up")));
-        return new ServerGroup(name, port, processes, List.of(), false);
+                        .answers(each, login, "INFO", "replication")
+                        .contains("master_link_status:up")));
+        return new ServerGroup(name, List.of(port), processes, login, false);
     }
 
     ServerGroup ratis(String name) {
@@ -96,8 +131,7 @@ final class Peers {
                 "netty"))
                 .toList();
         int leader = leaderAmong(name, nodes, "leads");
-        return new ServerGroup(name, resp + 1 + leader, leaderFirst(nodes, leader), List.of(),
-                true);
+        return new ServerGroup(name, resp + 1 + leader, leaderFirst(nodes, leader), true);
     }
 
     ServerGroup etcd(String name) {
@@ -115,7 +149,7 @@ final class Peers {
         int leader = leaderAmong(name, nodes, "became leader");
         BenchCluster.await(name, START_MAX,
                 () -> nodes.get(leader).output().contains("ready to serve client requests"));
-        return new ServerGroup(name, client + leader, leaderFirst(nodes, leader), List.of(), false);
+        return new ServerGroup(name, client + leader, leaderFirst(nodes, leader), false);
     }
 
     static String url(int port) {

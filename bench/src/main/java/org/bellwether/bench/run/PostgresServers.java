@@ -82,8 +82,7 @@ final class PostgresServers implements AutoCloseable {
     }
 
     private static ServerGroup group(String name, int port, Process... servers) {
-        return new ServerGroup(name, port, List.of(servers), List.of(Integer.toString(POOL)),
-                false);
+        return new ServerGroup(name, port, List.of(servers), false);
     }
 
     /// Stops the servers cleanly, because killed ones leave their shared memory behind.

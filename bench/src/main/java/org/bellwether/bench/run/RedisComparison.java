@@ -40,7 +40,7 @@ final class RedisComparison {
         var secureNodes = new BellNodes(launcher, options.home());
         var open = secureNodes.startAll("Bellwether with TLS");
         RedisLoads.fillKeys(open, 0, RedisLoads.KEYS);
-        var secure = secureNodes.secure(open);
+        var secure = secureNodes.secure(open.name());
         turns.add(secure, plain);
         var ratis = peers.ratis("Ratis");
         // Its store knows only `SET` and `GET`.

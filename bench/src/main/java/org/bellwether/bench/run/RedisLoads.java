@@ -2,7 +2,9 @@ package org.bellwether.bench.run;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -80,7 +82,7 @@ final class RedisLoads {
 
     /// Returns the SHA-1.
     static String loadScript(ServerGroup servers, String text) {
-        var reply = RedisLine.answers(servers.port(), "SCRIPT", "LOAD", text);
+        var reply = RedisLine.answers(servers.port(), servers.login(), "SCRIPT", "LOAD", text);
         return reply.substring(reply.indexOf('\n') + 1);
     }
 
@@ -96,9 +98,13 @@ final class RedisLoads {
 
     /// Runs `redis-benchmark`, and returns the rate and the latencies: mean, least, p50, p95, p99, most.
     double[] benchmark(ServerGroup servers, Object... arguments) {
+        var login = servers.login();
         var words = Stream.concat(
                 Stream.of("redis-benchmark", "--csv", "-p", servers.port(),
-                        servers.clientOptions()),
+                        login == null
+                                ? List.of()
+                                : List.of("--tls", "--cacert", login.ca(), "--user", TlsLogin.USER,
+                                        "-a", login.password())),
                 Stream.of(arguments));
         var row = launcher.run(words.toArray()).strip().lines().toList().getLast();
         var cells = row.replace("\"", "").split(",", -1);
@@ -108,12 +114,12 @@ final class RedisLoads {
     /// A write that a second machine has. For Bellwether, that is any write.
     static Load replicatedSet() {
         return new Load("`SET`, `WAIT 1`", (servers, time, _) -> Dialogue.repeat(servers, time,
-                random -> {
-                    var set = List.of("SET", key(random.nextInt(KEYS)), VALUE);
+                Collections.nCopies(CONNECTIONS, () -> {
+                    var set = List.of("SET", key(ThreadLocalRandom.current().nextInt(KEYS)), VALUE);
                     return List.of(servers.compiles()
                             ? List.of(set)
                             : List.of(set, List.of("WAIT", "1", "0")));
-                }));
+                })).speed(1));
     }
 
     /// The commands with which Sidekiq 7 adds a job, and then those with which it fetches one.
@@ -124,7 +130,8 @@ final class RedisLoads {
                         List.of("LPUSH", "queue:default", job)),
                 List.of(List.of("BRPOP", "queue:critical", "queue:default", "2")));
         return new Load("Sidekiq's commands",
-                (servers, time, _) -> Dialogue.repeat(servers, time, _ -> steps));
+                (servers, time, _) -> Dialogue.repeat(servers, time,
+                        Collections.nCopies(CONNECTIONS, () -> steps)).speed(1));
     }
 
     /// Writes the keys with these numbers.
@@ -139,7 +146,7 @@ final class RedisLoads {
 
     private static void fill(ServerGroup servers, List<String> start, int from, int end,
             IntFunction<List<String>> element) throws IOException {
-        try (var line = new RedisLine(servers.port())) {
+        try (var line = servers.connect(0)) {
             for (int next = from; next < end;) {
                 var commands = new ArrayList<List<String>>();
                 while (commands.size() < FILLED_IN_FLIGHT && next < end) {

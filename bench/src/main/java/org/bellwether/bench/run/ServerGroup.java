@@ -13,17 +13,44 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The running servers of one system. The first one leads, and gets the load.
+/// The running servers of one system. The first one leads.
 ///
-/// @param port          of the first server
-/// @param clientOptions for the load generator, such as a login
-/// @param compiles      whether it runs on a JVM, and needs a long warm-up
-record ServerGroup(String name, int port, List<Process> processes, List<String> clientOptions,
-        boolean compiles) {
+/// @param ports    those that the clients are spread over, beginning with the leader's
+/// @param login    null if the servers have no TLS
+/// @param compiles whether it runs on a JVM, and needs a long warm-up
+record ServerGroup(String name, List<Integer> ports, List<Process> processes,
+        @Nullable TlsLogin login, boolean compiles) {
     private static final Duration QUIET_CHECK = Duration.ofMillis(100);
     private static final int QUIET_CHECKS_MAX = 20;
     private static final Duration CLOCK_TICK = Duration.ofMillis(10);
+
+    /// Servers without TLS, whose leader gets all clients.
+    ServerGroup(String name, int port, List<Process> processes, boolean compiles) {
+        this(name, List.of(port), processes, null, compiles);
+    }
+
+    /// Returns the leader's port.
+    int port() {
+        return ports.getFirst();
+    }
+
+    int portOf(int client) {
+        return ports.get(client % ports.size());
+    }
+
+    /// Connects the client with this number to its server, and logs in. Client 0 gets the leader.
+    RedisLine connect(int client) throws IOException {
+        return new RedisLine(portOf(client), login);
+    }
+
+    void kill() {
+        for (var server : processes) {
+            server.descendants().forEach(ProcessHandle::destroyForcibly);
+            server.destroyForcibly().onExit().join();
+        }
+    }
 
     /// Returns the CPU time of all servers and their child processes so far, including the kernel's.
     Duration processorTime() {

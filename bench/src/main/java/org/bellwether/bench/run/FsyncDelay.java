@@ -1,0 +1,52 @@
+package org.bellwether.bench.run;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/// Makes the disk of a program slower, through a library that is compiled from `fsync-delay.c`.
+final class FsyncDelay {
+    /// About what the network volume of a cloud adds to a local SSD.
+    static final Duration DEPLOYED = Duration.ofMillis(1);
+
+    private final Path library;
+    private final Path delayFile;
+
+    FsyncDelay(Launcher launcher, Duration delay) {
+        var folder = launcher.newFolder();
+        var source = folder.resolve("fsync-delay.c");
+        this.library = folder.resolve("fsync-delay.so");
+        this.delayFile = folder.resolve("delay");
+        try (var text = FsyncDelay.class.getResourceAsStream("/fsync-delay.c")) {
+            Files.copy(Objects.requireNonNull(text), source);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        launcher.run("cc", "-O2", "-shared", "-fPIC", "-o", library, source);
+        set(delay);
+    }
+
+    /// Returns the words to put before a command.
+    List<String> prefix() {
+        return List.of("env", "LD_PRELOAD=" + library, "FSYNC_DELAY_FILE=" + delayFile);
+    }
+
+    /// Also affects the programs that are running.
+    void set(Duration delay) {
+        var micros = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder())
+                .putInt(Math.toIntExact(delay.toNanos() / 1_000));
+        try {
+            // The default options would truncate the file, which crashes a program that maps it.
+            Files.write(delayFile, micros.array(), StandardOpenOption.CREATE);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}
