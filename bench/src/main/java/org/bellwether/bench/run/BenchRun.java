@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.DoubleStream;
-import org.bellwether.server.config.StartException;
 
 /// Runs the parts of the benchmark one after the other, each with servers of its own.
 public final class BenchRun {
@@ -15,7 +15,7 @@ public final class BenchRun {
     private BenchRun() {}
 
     /// @param args the checkout, and then the [options][RunOptions#USAGE]
-    public static void main(String... args) throws IOException, StartException {
+    public static void main(String... args) throws IOException {
         var arguments = List.of(args).subList(1, args.length);
         if (arguments.contains("--help")) {
             System.out.println(RunOptions.USAGE);
@@ -23,7 +23,7 @@ public final class BenchRun {
         }
         var options = parse(Path.of(args[0]), arguments);
         var against = options.against();
-        if (against == null || options.loads().isEmpty()) {
+        if (against == null) {
             measureParts(options);
             return;
         }
@@ -33,37 +33,55 @@ public final class BenchRun {
         }
     }
 
-    private static void measureParts(RunOptions options) throws IOException, StartException {
-        var page = new ResultPage();
+    /// A part that fails keeps its earlier sections, and the run goes on.
+    private static void measureParts(RunOptions options) {
+        var failed = new ArrayList<RunOptions.Part>();
         for (var part : options.parts()) {
+            long began = System.nanoTime();
             try (var launcher = new Launcher(options.dir())) {
-                describe(options, launcher, page);
-                switch (part) {
-                    case REDIS -> new RedisComparison(options, launcher).measure(page);
-                    case POSTGRES -> PostgresComparison.measure(options, launcher, page);
-                    case WARMUP -> WarmUpBench.measure(options, launcher, page);
-                    case WATCH -> WatchBench.measure(options, launcher, page);
-                    case GRPC -> GrpcComparison.measure(options, launcher, page);
-                    case HTTP -> new HttpComparison(options, launcher).measure(page);
-                    case SIZE -> SizeBench.measure(options, launcher, page);
-                    case IMPORT -> ImportBench.measure(options, launcher, page);
-                    case DISTANCE -> DistanceBench.measure(options, launcher, page);
-                    case FAILOVER -> FailoverBench.measure(options, launcher, page);
-                    case SLOWDISK -> new SlowDiskBench(launcher).measure(options, page);
-                    case START -> measureStart(options, launcher, page);
-                }
+                var page = newPage(options, launcher);
+                measure(part, options, launcher, page);
+                System.out.println("wrote " + page.write(options.out()));
+            } catch (IOException | RuntimeException failure) {
+                failure.printStackTrace();
+                failed.add(part);
             }
-            // A part that fails does not take the earlier figures with it.
-            page.write(options.home().resolve("bench/target"));
+            System.out.printf("the part %s took %.0f s%n", RunOptions.Part.names(List.of(part)),
+                    (System.nanoTime() - began) / 1e9);
         }
-        System.out.println("wrote " + page.write(options.out()));
+        if (failed.isEmpty()) return;
+        System.err.println("bench/run: repeat the failed parts with --only "
+                + RunOptions.Part.names(failed) + " --out " + options.out());
+        System.exit(1);
+    }
+
+    private static void measure(RunOptions.Part part, RunOptions options, Launcher launcher,
+            ResultPage page) throws IOException {
+        switch (part) {
+            case REDIS -> new RedisComparison(options, launcher).measure(page);
+            case POSTGRES -> PostgresComparison.measure(options, launcher, page);
+            case WARMUP -> WarmUpBench.measure(options, launcher, page);
+            case WATCH -> WatchBench.measure(options, launcher, page);
+            case GRPC -> GrpcComparison.measure(options, launcher, page);
+            case HTTP -> new HttpComparison(options, launcher).measure(page);
+            case SIZE -> SizeBench.measure(options, launcher, page);
+            case IMPORT -> ImportBench.measure(options, launcher, page);
+            case DISTANCE -> DistanceBench.measure(options, launcher, page);
+            case FAILOVER -> FailoverBench.measure(options, launcher, page);
+            case SLOWDISK -> new SlowDiskBench(launcher).measure(options, page);
+            case START -> measureStart(options, launcher, page);
+            case CONNECT -> ConnectBench.measure(options, launcher, page);
+            case IDLE -> IdleBench.measure(options, launcher, page);
+            case RATIS -> RatisComparison.measure(options, launcher, page);
+        }
     }
 
     private static RunOptions parse(Path home, List<String> arguments) throws IOException {
         try {
-            if (!Launcher.isInstalled("redis-server") || !Launcher.isInstalled("redis-benchmark"))
-                throw new IllegalArgumentException(
-                        "redis-server or redis-benchmark is not on the PATH");
+            for (var program : List.of("redis-server", "redis-benchmark", "cc", "openssl")) {
+                if (!Launcher.isInstalled(program))
+                    throw new IllegalArgumentException(program + " is not on the PATH");
+            }
             return RunOptions.parse(home, arguments);
         } catch (IllegalArgumentException wrong) {
             System.err.println("bench/run: " + wrong.getMessage() + "\n\n" + RunOptions.USAGE);
@@ -72,13 +90,15 @@ public final class BenchRun {
         }
     }
 
-    private static void describe(RunOptions options, Launcher launcher, ResultPage page) {
-        page.put("commit", Checkout.at(launcher, options.home()).name());
-        page.put("date", LocalDate.now(ZoneOffset.UTC));
-        page.put("cores", Runtime.getRuntime().availableProcessors());
+    private static ResultPage newPage(RunOptions options, Launcher launcher) {
+        var page = new ResultPage("Measured for commit %s on %s, with %d cores.".formatted(
+                Checkout.at(launcher, options.home()).name(), LocalDate.now(ZoneOffset.UTC),
+                Runtime.getRuntime().availableProcessors()));
         page.put("rounds", options.rounds());
-        page.put("seconds", options.turn().toSeconds());
+        page.put("full", options.full());
+        page.put("brief", options.brief());
         page.put("limit", BellNodes.MEMORY_LIMIT);
+        return page;
     }
 
     private static void measureStart(RunOptions options, Launcher launcher, ResultPage page) {

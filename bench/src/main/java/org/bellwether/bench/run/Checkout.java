@@ -8,10 +8,14 @@ import java.util.List;
 /// A version of Bellwether that can be measured. Its own `bell` builds it and chooses its JVM flags.
 record Checkout(String name, Path directory) {
     static Checkout at(Launcher launcher, Path directory) {
-        var name = Files.exists(directory.resolve(".git"))
-                ? launcher.run("git", "-C", directory, "describe", "--always", "--dirty").strip()
-                : String.valueOf(directory.getFileName());
-        return new Checkout(name, directory);
+        if (!Files.exists(directory.resolve(".git")))
+            return new Checkout(String.valueOf(directory.getFileName()), directory);
+        var git = List.of("git", "--no-optional-locks", "-C", directory);
+        var commit = launcher.run(git, "rev-parse", "--short=8", "HEAD").strip();
+        // The figures of earlier parts do not change what is measured.
+        var changes = launcher.run(git, "status", "--porcelain", "--", ":!bench/RESULTS.md",
+                ":!bench/*.svg");
+        return new Checkout(changes.isEmpty() ? commit : commit + "-dirty", directory);
     }
 
     /// Unpacks a commit under `bench/target`, where later runs find its build.

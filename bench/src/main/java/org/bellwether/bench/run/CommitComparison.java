@@ -8,36 +8,37 @@ import java.util.function.ToDoubleFunction;
 /// Compares this checkout with another version by CPU time per request, which depends less on the
 /// disk and on other programs than throughput does.
 final class CommitComparison {
-    static final String LOAD_NAME = "bullmq|sidekiq|(set|get|hset|zadd|lpush|xadd|limiter)(-pipelined|-alone)?";
-    static final String USUAL_LOADS = "bullmq,set,set-pipelined,get-pipelined,hset-pipelined,zadd-pipelined";
+    static final String LOAD_NAME = "bullmq|sidekiq|reader|(set|get|hset|zadd|lpush|xadd|limiter)(-pipelined|-alone)?";
+    static final String USUAL_LOADS = "bullmq,sidekiq,set,get,zadd,set-pipelined";
 
     private final RunOptions options;
     private final Launcher launcher;
-    private final Turns turns;
-    private final List<Load> loads;
+    private final Turns turns = new Turns();
+    private final List<Load> loads = new ArrayList<>();
 
-    CommitComparison(RunOptions options, Launcher launcher) {
+    CommitComparison(RunOptions options, Launcher launcher) throws IOException {
         this.options = options;
         this.launcher = launcher;
-        this.turns = new Turns(options);
-        this.loads = options.loads().stream().flatMap(name -> loadsNamed(name).stream()).toList();
+        for (var name : options.loads())
+            loads.addAll(loadsNamed(name));
     }
 
-    private List<Load> loadsNamed(String name) {
-        if (name.equals("bullmq")) return new BullMqLoads(launcher, options.home()).both();
-        var redis = new RedisLoads(launcher);
+    private List<Load> loadsNamed(String name) throws IOException {
+        if (name.equals("bullmq"))
+            return new BullMqLoads(launcher, options.home()).both(BullMqLoads.CLIENTS);
         var clients = RedisLoads.Clients.MANY;
         if (name.endsWith("-pipelined")) clients = RedisLoads.Clients.PIPELINED;
         if (name.endsWith("-alone")) clients = RedisLoads.Clients.ONE;
         return List.of(switch (name.split("-", -1)[0]) {
             case "sidekiq" -> RedisLoads.sidekiq();
-            case "set" -> redis.set(clients, options.keys());
-            case "get" -> redis.get(clients, options.keys());
-            case "hset" -> redis.hset(clients);
-            case "zadd" -> redis.zadd(clients);
-            case "lpush" -> redis.lpush(clients);
-            case "xadd" -> redis.xadd(clients);
-            case "limiter" -> redis.limiter(clients);
+            case "reader" -> RedisLoads.readerBesideWriters();
+            case "set" -> RedisLoads.set(clients, options.keys());
+            case "get" -> RedisLoads.get(clients, options.keys());
+            case "hset" -> RedisLoads.hset(clients);
+            case "zadd" -> RedisLoads.zadd(clients);
+            case "lpush" -> RedisLoads.lpush(clients);
+            case "xadd" -> RedisLoads.xadd(clients);
+            case "limiter" -> RedisLoads.limiter(clients);
             default -> throw new IllegalArgumentException("unknown load " + name);
         });
     }
@@ -57,21 +58,17 @@ final class CommitComparison {
                 %s"""
                 .formatted(other.name(), options.rounds(), table(ours, theirs));
         return ourNodes.hadElection() || theirNodes.hadElection()
-                ? report + "\n\nWarning: there was an election, so a replica may have got the load."
+                ? report + "\n\nWarning: there was an election, so the loop may be a replica's."
                 : report;
     }
 
     private ServerGroup start(BellNodes nodes, String name, List<String> setting)
             throws IOException {
-        var servers = nodes.startAll(name);
+        var servers = nodes.startDeployed(name);
         RedisLoads.fillKeys(servers, 0, options.keys());
         RedisLoads.fillCollections(servers);
-        if (!setting.isEmpty()) {
-            try (var line = servers.connect(0)) {
-                line.call(List.of("CONFIG", "SET", setting.getFirst(), setting.getLast()));
-            }
-        }
-        turns.add(servers, loads);
+        if (!setting.isEmpty()) nodes.admin("config", setting);
+        turns.add(servers, loads, options.full());
         return servers;
     }
 

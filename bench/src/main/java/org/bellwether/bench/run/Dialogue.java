@@ -28,14 +28,13 @@ final class Dialogue {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /// Gives each script a connection. The time begins when all have logged in.
-    ///
-    /// @return the latencies of each connection's dialogues
+    /// Gives each script a connection. The time begins when all have logged in. If the clients are
+    /// spread, the first one gets a replica, as two of three clients do.
     static Timings repeat(ServerGroup servers, Duration time, List<Script> scripts)
             throws IOException {
         try (var clients = new LoadClients(servers)) {
             var connections = clients.await(
-                    IntStream.range(0, scripts.size()).mapToObj(clients::connect).toList(),
+                    IntStream.rangeClosed(1, scripts.size()).mapToObj(clients::connect).toList(),
                     Duration.ZERO);
             long began = System.nanoTime();
             var running = new ArrayList<CompletableFuture<DoubleStream>>();

@@ -1,72 +1,73 @@
 package org.bellwether.bench.run;
 
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import org.bellwether.server.config.StartException;
+import java.util.stream.DoubleStream;
 
-/// Measures how long writes fail after the leader dies or is suspended.
+/// Measures how long the clients of the other nodes wait when a deployed leader dies or freezes.
 ///
-/// Clients write without pause through all of three nodes on loopback. The process of the leader is killed (`kill -9`) or
-/// suspended (SIGSTOP). The result is the time until a write that was sent after that is acknowledged. The node is started
-/// again, and catches up, before the next round.
+/// Followers suspect a silent leader early only if it has been punctual for ten seconds, and only
+/// once in ten minutes (see `EarlySuspicion`). A freeze in production usually meets both
+/// conditions, and a second one right after it neither, so each has its row. A restart of the
+/// nodes between the rounds takes the place of the ten minutes.
 final class FailoverBench {
-    private static final Duration SETTLE = Duration.ofMillis(1_500);
-    private static final int CLIENTS = 50;
+    private static final Duration ESTABLISHED = Duration.ofSeconds(12);
+    private static final Duration NEW = Duration.ofSeconds(1);
 
-    private FailoverBench() {}
+    private final Launcher launcher;
+    private final BellNodes nodes;
 
-    /// How the leader fails.
-    private enum Blow {
-        KILL, STOP
+    private FailoverBench(Launcher launcher, BellNodes nodes) {
+        this.launcher = launcher;
+        this.nodes = nodes;
     }
 
-    static void measure(RunOptions options, Launcher launcher, ResultPage page)
-            throws IOException, StartException {
-        var table = new ResultTable("the leader is", "times", "least, ms", "median", "most");
-        try (var cluster = new BenchCluster(options.home().resolve("cli/target/bell.jar"),
-                launcher.newFolder())) {
-            for (var blow : Blow.values()) {
-                var millis = measure(cluster, blow, 2 * options.rounds() + 1);
-                table.add(blow == Blow.KILL ? "killed (`kill -9`)" : "stopped (SIGSTOP)",
-                        ResultTable.whole(millis.size()), ResultTable.whole(millis.getFirst()),
-                        ResultTable.whole(millis.get(millis.size() / 2)),
-                        ResultTable.whole(millis.getLast()));
-            }
-        }
-        page.put("failover", table);
+    static void measure(RunOptions options, Launcher launcher, ResultPage page) {
+        var nodes = new BellNodes(launcher, options.home(), BellNodes.DEPLOYED_MEMORY_LIMIT);
+        nodes.startDeployed("Bellwether");
+        page.put("failover", new FailoverBench(launcher, nodes).table(options.rounds()));
     }
 
-    private static List<Double> measure(BenchCluster cluster, Blow blow, int rounds)
-            throws IOException {
-        var millis = new ArrayList<Double>();
-        for (int round = 1; round <= rounds; round++) {
-            cluster.awaitCaughtUp();
-            try (var load = new WriteLoad(cluster, CLIENTS)) {
-                load.awaitAcknowledged(CLIENTS * 20L);
-                LockSupport.parkNanos(SETTLE.toNanos());
-                int leader = cluster.leader();
-                long start = System.nanoTime();
-                if (blow == Blow.KILL) {
-                    cluster.kill(leader);
-                } else {
-                    cluster.signal(leader, "STOP");
-                }
-                // A write that was sent earlier may already have been acknowledged, so it does not count.
-                long first = load.awaitFirstSentAfter(System.nanoTime());
-                millis.add((first - start) / 1e6);
-                System.err.printf("%s round %d: n%d gone for %.0f ms%n", blow, round, leader,
-                        millis.getLast());
-                if (blow == Blow.KILL) {
-                    cluster.start(leader);
-                } else {
-                    cluster.signal(leader, "CONT");
-                }
-            }
+    private ResultTable table(int rounds) {
+        var frozen = DoubleStream.builder();
+        var frozenAgain = DoubleStream.builder();
+        var killed = DoubleStream.builder();
+        for (int round = 0; round < rounds; round++) {
+            if (round > 0) nodes.restartAll(BellNodes.DEPLOYED_MEMORY_LIMIT);
+            frozen.add(freeze(ESTABLISHED));
+            frozenAgain.add(freeze(NEW));
+            killed.add(outageMillis(nodes.transferTo(0), "-KILL", NEW));
         }
-        millis.sort(null);
+        return new ResultTable("the leader is", "ms")
+                .add("killed (`kill -9`)", ResultTable.whole(Spread.of(killed.build())))
+                .add("frozen (SIGSTOP)", ResultTable.whole(Spread.of(frozen.build())))
+                .add("frozen again", ResultTable.whole(Spread.of(frozenAgain.build())));
+    }
+
+    private double freeze(Duration leadership) {
+        var servers = nodes.transferTo(0);
+        double millis = outageMillis(servers, "-STOP", leadership);
+        signalLeader(servers, "-CONT");
+        // After a linearizable read, the node knows that it has lost the leadership.
+        BenchCluster.await("the old leader", Duration.ofMinutes(1), () -> RedisLine
+                .answers(servers.port(), servers.login(), "EXISTS", "absent").equals(":0"));
         return millis;
+    }
+
+    private double outageMillis(ServerGroup servers, String signal, Duration leadership) {
+        try (var load = new WriteLoad(servers)) {
+            load.awaitNewWrites();
+            BenchCluster.pause(leadership);
+            long began = System.nanoTime();
+            signalLeader(servers, signal);
+            load.awaitNewWrites();
+            double millis = (System.nanoTime() - began) / 1e6;
+            System.err.printf("kill %s after %d s: %.0f ms%n", signal, leadership.toSeconds(),
+                    millis);
+            return millis;
+        }
+    }
+
+    private void signalLeader(ServerGroup servers, String signal) {
+        launcher.run("kill", signal, servers.processes().getFirst().pid());
     }
 }

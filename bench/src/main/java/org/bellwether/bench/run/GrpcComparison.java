@@ -35,9 +35,9 @@ final class GrpcComparison {
                 list(10), list(500), list(LISTED_KEYS));
         for (var servers : List.of(ours, etcd))
             fill(servers, "list/", LISTED_KEYS);
-        var turns = new Turns(options);
-        turns.add(ours, loads);
-        turns.add(etcd, loads);
+        var turns = new Turns();
+        turns.add(ours, loads, options.brief());
+        turns.add(etcd, loads, options.brief());
         turns.run();
         var table = new ResultTable("load", "Bellwether /s", "etcd /s", "ratio", "p99, ms", "etcd",
                 "CPU, µs", "etcd");

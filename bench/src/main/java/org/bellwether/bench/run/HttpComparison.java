@@ -29,9 +29,9 @@ final class HttpComparison {
         var ours = new ServerGroup("bellwether", nodes.httpPort(), processes, true);
         var etcd = new Peers(launcher).etcd("etcd");
         var loads = List.of(load("put"), load("get"));
-        var turns = new Turns(options);
-        turns.add(ours, loads);
-        turns.add(etcd, loads);
+        var turns = new Turns();
+        turns.add(ours, loads, options.brief());
+        turns.add(etcd, loads, options.brief());
         turns.run();
 
         var table = new ResultTable("load", "Bellwether /s", "etcd /s", "ratio", "p99, ms", "etcd");

@@ -13,9 +13,10 @@ final class ImportBench {
     private ImportBench() {}
 
     static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
+        int keys = Math.ceilDiv(options.keys(), 5);
         var peers = new Peers(launcher);
         var source = peers.loneRedis("the source");
-        RedisLoads.fillKeys(source, 0, options.keys());
+        RedisLoads.fillKeys(source, 0, keys);
 
         var replica = peers.loneRedis("the replica");
         double ofReplica = secondsOf(() -> {
@@ -24,7 +25,7 @@ final class ImportBench {
                     .answers(replica.port(), "INFO", "replication")
                     .contains("master_link_status:up"));
         });
-        replica.processes().getFirst().destroyForcibly().onExit().join();
+        replica.kill();
 
         var nodes = new BellNodes(launcher, options.home());
         var cluster = nodes.startAll("the cluster");
@@ -38,12 +39,12 @@ final class ImportBench {
         var finish = launcher.start(bell, "finish", node);
         double ofFinish = secondsOf(() -> awaitOutput(finish, "move the clients"));
 
-        page.put("keys", ResultTable.whole(options.keys()));
+        page.put("keys", ResultTable.whole(keys));
         page.put("copies", new ResultTable("copy", "s", "keys /s", "ratio")
                 .add("replica of Redis", ResultTable.tenths(ofReplica),
-                        ResultTable.whole(options.keys() / ofReplica), "1.00")
+                        ResultTable.whole(keys / ofReplica), "1.00")
                 .add("`bell import`", ResultTable.tenths(ofImport),
-                        ResultTable.whole(options.keys() / ofImport),
+                        ResultTable.whole(keys / ofImport),
                         ResultTable.hundredths(ofReplica / ofImport)));
         page.put("importer", ResultTable.whole((double) megabytes));
         page.put("finish", ResultTable.whole(ofFinish));

@@ -83,19 +83,31 @@ final class Launcher implements AutoCloseable {
 
     /// @param words a list among them stands for its elements
     Program start(Object... words) {
-        var command = flatten(List.of(words)).toList();
         try {
             var log = Files.createTempFile(folder, "output-", ".log");
-            var builder = new ProcessBuilder(command).directory(folder.toFile())
-                    .redirectErrorStream(true).redirectOutput(log.toFile());
-            // Each checkout chooses the flags of its own nodes.
-            builder.environment().remove("BELLWETHER_NODE_FLAGS");
-            var process = builder.start();
-            started.add(process);
-            return new Program(process, log);
+            var builder = builder(words).redirectErrorStream(true).redirectOutput(log.toFile());
+            return new Program(launch(builder), log);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    /// Starts a program whose output the caller reads. Its errors go to the terminal.
+    Process startPiped(Object... words) throws IOException {
+        return launch(builder(words).redirectError(ProcessBuilder.Redirect.INHERIT));
+    }
+
+    private ProcessBuilder builder(Object... words) {
+        var builder = new ProcessBuilder(flatten(List.of(words)).toList());
+        // Each checkout chooses the flags of its own nodes.
+        builder.environment().remove("BELLWETHER_NODE_FLAGS");
+        return builder.directory(folder.toFile());
+    }
+
+    private Process launch(ProcessBuilder builder) throws IOException {
+        var process = builder.start();
+        started.add(process);
+        return process;
     }
 
     private static Stream<String> flatten(Object word) {

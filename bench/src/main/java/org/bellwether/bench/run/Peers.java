@@ -58,10 +58,6 @@ final class Peers {
         return primaryWithReplicas(name, _ -> command, null);
     }
 
-    ServerGroup redis(String name, String program, String sync) {
-        return primaryWithReplicas(name, _ -> redisCommand(program, sync), null);
-    }
-
     private List<String> slowDisk() {
         return new FsyncDelay(launcher, FsyncDelay.DEPLOYED).prefix();
     }
@@ -72,8 +68,10 @@ final class Peers {
     }
 
     /// Redis with `appendfsync always`, and three Sentinels with Bellwether's election timeout.
-    ServerGroup redisWithSentinels(String name) throws IOException {
-        var servers = redis(name, "redis-server", "always");
+    ServerGroup redisWithSentinels(String name, FsyncDelay primaryDisk) throws IOException {
+        var command = redisCommand("redis-server", "always");
+        var servers = primaryWithReplicas(name,
+                i -> i == 0 ? List.of(primaryDisk.prefix(), command) : command, null);
         int port = launcher.newPorts();
         for (int i = 0; i < 3; i++) {
             var config = Files.writeString(launcher.newFolder().resolve("sentinel.conf"), """
@@ -95,11 +93,6 @@ final class Peers {
                 "--port", port, "--bind", HOST, "--dir", launcher.newFolder());
         BenchCluster.await(name, START_MAX, () -> RedisLine.answers(port, "PING").startsWith("+"));
         return new ServerGroup(name, port, List.of(server.process()), false);
-    }
-
-    ServerGroup kvrocks(String name) {
-        return primaryWithReplicas(name,
-                _ -> List.of("kvrocks", "--rocksdb.write_options.sync", "yes"), null);
     }
 
     private ServerGroup primaryWithReplicas(String name, IntFunction<List<?>> command,

@@ -3,6 +3,7 @@ package org.bellwether.bench.run;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Measures BullMQ on Bellwether and on PostgreSQL. With a synchronous standby, that makes the same
 /// promise: an acknowledged job survives the loss of a machine.
@@ -16,13 +17,16 @@ final class PostgresComparison {
             return;
         }
         try (var postgres = new PostgresServers(launcher)) {
-            var loads = new BullMqLoads(launcher, options.home()).both();
             var replicated = postgres.withStandby("PostgreSQL with a synchronous standby");
-            var systems = List.of(replicated, postgres.alone("PostgreSQL alone"),
-                    new BellNodes(launcher, options.home()).startAll("Bellwether"));
-            var turns = new Turns(options);
+            var ours = new BellNodes(launcher, options.home()).startAll("Bellwether");
+            var systems = List.of(replicated, postgres.alone("PostgreSQL alone"), ours);
+            var byRedis = new BullMqLoads(launcher, options.home()).both(1);
+            var bySql = new BullMqLoads(launcher, options.home(), PostgresServers.POOL).both(1);
+            var loads = IntStream.range(0, 2)
+                    .mapToObj(i -> bySql.get(i).replacedFor(ours, byRedis.get(i))).toList();
+            var turns = new Turns();
             for (var servers : systems)
-                turns.add(servers, loads);
+                turns.add(servers, loads, options.brief());
             turns.run();
             var table = new ResultTable("system", "jobs added /s", "ratio", "jobs finished /s",
                     "ratio");

@@ -1,14 +1,14 @@
 package org.bellwether.bench.run;
 
-import java.util.Map;
-import java.util.Locale;
 import java.util.Collections;
+import java.util.Locale;
+import java.util.Map;
 
 /// A chart in SVG with one bar for each ratio, and a line at 1.
 final class RatioChart {
     private static final int WIDTH = 680;
-    private static final int BARS_AT = 190;
-    private static final int BARS_WIDTH = 430;
+    private static final int BARS_AT = 210;
+    private static final int BARS_WIDTH = 410;
     private static final int TOP = 56;
     private static final int ROW = 20;
 

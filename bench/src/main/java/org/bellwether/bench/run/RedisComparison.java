@@ -7,106 +7,96 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import org.bellwether.bench.run.RedisLoads.Clients;
 
-/// Measures Redis clients on Bellwether, on Redis with `appendfsync always`, and on the other peers.
+/// Measures Redis clients on Bellwether and on Redis as they are deployed, and what TLS costs each.
 final class RedisComparison {
     private final RunOptions options;
     private final Launcher launcher;
-    private final Turns turns;
-    private final List<Load> loads = new ArrayList<>();
-    /// `SET` and `GET`, without and with pipelines.
-    private final List<Load> plain = new ArrayList<>();
+    private final Turns turns = new Turns();
+    private final List<Load> strings = RedisLoads.strings(Clients.MANY);
+    private final List<Load> pipelinedStrings = RedisLoads.strings(Clients.PIPELINED);
+    private final List<Load> jobs = new ArrayList<>();
+    private final List<Load> jobsOfOneClient = new ArrayList<>();
+    /// What applications usually do. These loads get most of the time.
+    private final List<Load> usual = new ArrayList<>();
+    private final List<Load> rare = new ArrayList<>();
 
-    RedisComparison(RunOptions options, Launcher launcher) {
+    RedisComparison(RunOptions options, Launcher launcher) throws IOException {
         this.options = options;
         this.launcher = launcher;
-        this.turns = new Turns(options);
-        var redis = new RedisLoads(launcher);
-        if (BullMqLoads.canRun()) loads.addAll(new BullMqLoads(launcher, options.home()).both());
-        loads.add(RedisLoads.sidekiq());
-        for (var clients : RedisLoads.Clients.values()) {
-            var strings = List.of(redis.set(clients, RedisLoads.KEYS),
-                    redis.get(clients, RedisLoads.KEYS));
-            loads.addAll(strings);
-            if (clients == RedisLoads.Clients.ONE) continue;
-            plain.addAll(strings);
-            loads.addAll(redis.collectionsAndScript(clients));
+        if (BullMqLoads.canRun()) {
+            var bullMq = new BullMqLoads(launcher, options.home());
+            jobs.addAll(bullMq.both(BullMqLoads.CLIENTS));
+            jobsOfOneClient.addAll(bullMq.both(1));
         }
-        loads.add(RedisLoads.replicatedSet());
+        usual.addAll(jobs);
+        usual.addAll(List.of(RedisLoads.sidekiq(), RedisLoads.readerBesideWriters()));
+        usual.addAll(strings);
+        usual.addAll(RedisLoads.collectionsAndScript(Clients.MANY));
+        rare.addAll(pipelinedStrings);
+        rare.addAll(RedisLoads.collectionsAndScript(Clients.PIPELINED));
+        rare.addAll(RedisLoads.strings(Clients.ONE));
     }
 
     void measure(ResultPage page) throws IOException {
         var peers = new Peers(launcher);
-        var secureNodes = new BellNodes(launcher, options.home());
-        var open = secureNodes.startAll("Bellwether with TLS");
-        RedisLoads.fillKeys(open, 0, RedisLoads.KEYS);
-        var secure = secureNodes.secure(open.name());
-        turns.add(secure, plain);
-        var ratis = peers.ratis("Ratis");
-        // Its store knows only `SET` and `GET`.
-        new RedisLoads(launcher).set(RedisLoads.Clients.PIPELINED, RedisLoads.KEYS).generator()
-                .run(ratis, options.turn(), 3 * RedisLoads.KEYS);
-        turns.add(ratis, plain);
+        var nodes = newNodes();
+        var ours = nodes.startDeployed("Bellwether");
+        var redis = peers.deployedRedis("Redis", "redis-server", "always");
         var others = startOthers(peers);
-        var redis = add(peers.redis("Redis", "redis-server", "always"), loads);
-        var ours = add(new BellNodes(launcher, options.home()).startAll("Bellwether"), loads);
+        var plainOurs = newNodes().startDeployedWithoutTls("Bellwether without TLS");
+        var plainRedis = peers.deployedRedisWithoutTls("Redis without TLS");
+        rare.add(RedisLoads.setAndWait().replacedFor(ours, strings.getFirst()));
+        for (var servers : List.of(ours, redis))
+            add(servers, usual, concat(rare, jobsOfOneClient));
+        for (var servers : others)
+            add(servers, List.of(), concat(usual, rare));
+        add(plainOurs, strings, pipelinedStrings);
+        add(plainRedis, concat(jobs, strings), concat(pipelinedStrings, jobsOfOneClient));
         turns.run();
+        if (nodes.hadElection())
+            System.err.println("warning: there was an election, so the loop may be a replica's");
 
         page.put("redis", launcher.version("redis-server", "--version"));
-        page.put("rates", rates(redis, Stream.concat(Stream.of(ours), others.stream()).toList()));
+        page.put("clients", BullMqLoads.CLIENTS);
+        page.put("rates", rates(redis, concat(List.of(ours), others)));
         page.put("costs", costs(ours, redis));
-        page.put("tls", besideOurs(secure, ours));
-        page.put("ratis", besideOurs(ratis, ours));
+        page.put("tls", costOfTls(ours, plainOurs, redis, plainRedis));
+        if (!jobs.isEmpty()) page.put("records", jobsByTls(ours, redis, plainRedis));
         page.putChart("rates.svg", chart("Throughput of Bellwether, as a multiple of that of Redis",
                 load -> turns.ratio(ours, redis, load, Turns.Sample::perSecond)));
         page.putChart("latency.svg", chart("p99 of Bellwether, as a multiple of that of Redis",
                 load -> turns.ratio(ours, redis, load, Turns.Sample::p99Millis)));
     }
 
-    private List<ServerGroup> startOthers(Peers peers) throws IOException {
-        var others = new ArrayList<ServerGroup>();
-        // The last load has `WAIT`.
-        var withoutWait = loads.subList(0, loads.size() - 1);
-        if (Launcher.isInstalled("valkey-server")) {
-            var name = "Valkey " + launcher.version("valkey-server", "--version");
-            others.add(add(peers.redis(name, "valkey-server", "always"), loads));
-        }
-        if (Launcher.isInstalled("kvrocks")) {
-            var name = "Kvrocks " + launcher.version("kvrocks", "--version");
-            var kvrocks = peers.kvrocks(name);
-            RedisLoads.fillKeys(kvrocks, 0, RedisLoads.KEYS);
-            RedisLoads.fillCollections(kvrocks);
-            turns.addAccepted(kvrocks, withoutWait.stream()
-                    .filter(load -> !load.name().startsWith("BullMQ")).toList());
-            others.add(kvrocks);
-        }
-        others.add(add(peers.redis("Redis, `everysec`", "redis-server", "everysec"), withoutWait));
-        var against = options.against();
-        if (against != null) {
-            var other = Checkout.of(launcher, options.home(), against);
-            others.addFirst(
-                    add(new BellNodes(launcher, other.directory()).startAll(other.name()), loads));
-        }
-        return others;
+    private BellNodes newNodes() {
+        return new BellNodes(launcher, options.home(), BellNodes.DEPLOYED_MEMORY_LIMIT);
     }
 
-    private ServerGroup add(ServerGroup servers, List<Load> itsLoads) throws IOException {
+    private List<ServerGroup> startOthers(Peers peers) {
+        var everysec = peers.deployedRedis("Redis, `everysec`", "redis-server", "everysec");
+        if (!Launcher.isInstalled("valkey-server")) return List.of(everysec);
+        var name = "Valkey " + launcher.version("valkey-server", "--version");
+        return List.of(peers.deployedRedis(name, "valkey-server", "always"), everysec);
+    }
+
+    private void add(ServerGroup servers, List<Load> full, List<Load> brief) throws IOException {
         RedisLoads.fillKeys(servers, 0, RedisLoads.KEYS);
         RedisLoads.fillCollections(servers);
-        turns.add(servers, itsLoads);
-        return servers;
+        turns.add(servers, full, options.full());
+        turns.add(servers, brief, options.brief());
     }
 
     private ResultTable rates(ServerGroup redis, List<ServerGroup> systems) {
         var table = new ResultTable(Stream
                 .concat(Stream.of("load", "Redis /s"), systems.stream().map(ServerGroup::name))
                 .toList());
-        for (var load : loads) {
+        for (var load : concat(usual, rare)) {
             var cells = new ArrayList<>(List.of(load.name(),
                     ResultTable.whole(turns.figure(redis, load, Turns.Sample::perSecond))));
             for (var each : systems)
-                cells.add(ResultTable
-                        .hundredths(turns.ratio(each, redis, load, Turns.Sample::perSecond)));
+                cells.add(throughput(each, redis, load));
             table.add(cells);
         }
         return table;
@@ -117,7 +107,7 @@ final class RedisComparison {
                 "Redis");
         List<ToDoubleFunction<Turns.Sample>> figures = List.of(Turns.Sample::p99Millis,
                 Turns.Sample::loopMicros, Turns.Sample::micros);
-        for (var load : loads) {
+        for (var load : usual) {
             var cells = new ArrayList<>(List.of(load.name()));
             for (var figure : figures) {
                 cells.add(ResultTable.tenths(turns.figure(ours, load, figure)));
@@ -128,20 +118,38 @@ final class RedisComparison {
         return table;
     }
 
-    private ResultTable besideOurs(ServerGroup other, ServerGroup ours) {
-        var table = new ResultTable("load", "throughput", "p99", "CPU time");
-        for (var load : plain) {
-            table.add(load.name(),
-                    ResultTable.hundredths(turns.ratio(other, ours, load, Turns.Sample::perSecond)),
-                    ResultTable.hundredths(turns.ratio(other, ours, load, Turns.Sample::p99Millis)),
-                    ResultTable.hundredths(turns.ratio(other, ours, load, Turns.Sample::micros)));
+    private ResultTable costOfTls(ServerGroup ours, ServerGroup plainOurs, ServerGroup redis,
+            ServerGroup plainRedis) {
+        var table = new ResultTable("load", "Bellwether", "Redis");
+        for (var load : concat(strings, pipelinedStrings)) {
+            table.add(load.name(), throughput(ours, plainOurs, load),
+                    throughput(redis, plainRedis, load));
         }
         return table;
     }
 
+    private ResultTable jobsByTls(ServerGroup ours, ServerGroup redis, ServerGroup plainRedis) {
+        var table = new ResultTable("load", "Redis without TLS /s", "Redis with TLS",
+                "Bellwether with TLS");
+        for (var load : concat(jobs, jobsOfOneClient)) {
+            table.add(load.name(),
+                    ResultTable.whole(turns.figure(plainRedis, load, Turns.Sample::perSecond)),
+                    throughput(redis, plainRedis, load), throughput(ours, plainRedis, load));
+        }
+        return table;
+    }
+
+    private String throughput(ServerGroup servers, ServerGroup base, Load load) {
+        return ResultTable.hundredths(turns.ratio(servers, base, load, Turns.Sample::perSecond));
+    }
+
+    private static <T> List<T> concat(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
     private String chart(String title, Function<Load, Spread> ratio) {
         var bars = new LinkedHashMap<String, Double>();
-        for (var load : loads) {
+        for (var load : concat(usual, rare)) {
             double figure = ratio.apply(load).median();
             if (!Double.isNaN(figure)) bars.put(load.name(), figure);
         }

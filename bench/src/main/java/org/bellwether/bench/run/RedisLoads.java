@@ -1,29 +1,26 @@
 package org.bellwether.bench.run;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /// The loads for systems that speak Redis's protocol. Keys and elements are chosen at random.
 final class RedisLoads {
     static final int KEYS = 100_000;
     static final int CONNECTIONS = 50;
-    private static final String VALUE = "v".repeat(128);
-    /// `redis-benchmark` replaces it by twelve digits.
-    private static final String RANDOM = "__rand_int__";
+    static final String VALUE = "v".repeat(128);
+    private static final int WRITERS = 10;
     private static final int FILLED_TOGETHER = 200;
     private static final int FILLED_IN_FLIGHT = 10;
     private static final String LIMITER = "local count = redis.call('INCR', KEYS[1])"
             + " if count == 1 then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end return count";
 
-    private final Launcher launcher;
-
-    /// How `redis-benchmark` sends a command.
+    /// How a single command is sent.
     enum Clients {
         MANY("", CONNECTIONS, 1), PIPELINED(", pipelined", CONNECTIONS, 16), ONE(", one client", 1,
                 1);
@@ -39,43 +36,47 @@ final class RedisLoads {
         }
     }
 
-    RedisLoads(Launcher launcher) {
-        this.launcher = launcher;
+    private RedisLoads() {}
+
+    static Load set(Clients clients, int keys) {
+        return command("`SET`", clients, () -> List.of("SET", randomKey(keys), VALUE));
     }
 
-    Load set(Clients clients, int keys) {
-        return command("`SET`", clients, keys, _ -> List.of("SET", "key:" + RANDOM, VALUE));
+    static Load get(Clients clients, int keys) {
+        return command("`GET`", clients, () -> List.of("GET", randomKey(keys)));
     }
 
-    Load get(Clients clients, int keys) {
-        return command("`GET`", clients, keys, _ -> List.of("GET", "key:" + RANDOM));
+    static Load hset(Clients clients) {
+        return command("`HSET`", clients, () -> List.of("HSET", "hash", randomKey(KEYS), VALUE));
     }
 
-    Load hset(Clients clients) {
-        return command("`HSET`", clients, KEYS,
-                _ -> List.of("HSET", "hash", "key:" + RANDOM, VALUE));
+    static Load zadd(Clients clients) {
+        return command("`ZADD`", clients,
+                () -> List.of("ZADD", "zset", Integer.toString(random(KEYS)), randomKey(KEYS)));
     }
 
-    Load zadd(Clients clients) {
-        return command("`ZADD`", clients, KEYS,
-                _ -> List.of("ZADD", "zset", RANDOM, "key:" + RANDOM));
+    static Load lpush(Clients clients) {
+        return command("`LPUSH`", clients, () -> List.of("LPUSH", "list", VALUE));
     }
 
-    Load lpush(Clients clients) {
-        return command("`LPUSH`", clients, KEYS, _ -> List.of("LPUSH", "list", VALUE));
+    static Load xadd(Clients clients) {
+        return command("`XADD`", clients,
+                () -> List.of("XADD", "stream", "MAXLEN", "~", "100000", "*", "field", VALUE));
     }
 
-    Load xadd(Clients clients) {
-        return command("`XADD`", clients, KEYS,
-                _ -> List.of("XADD", "stream", "MAXLEN", "~", "100000", "*", "field", VALUE));
+    static Load limiter(Clients clients) {
+        return new Load("limiter" + clients.label, (servers, time, _) -> {
+            var sha = loadScript(servers, LIMITER);
+            return repeat(servers, time, clients,
+                    () -> List.of("EVALSHA", sha, "1", "limit:" + random(KEYS), "3600000"));
+        });
     }
 
-    Load limiter(Clients clients) {
-        return command("limiter", clients, KEYS, servers -> List.of("EVALSHA",
-                loadScript(servers, LIMITER), "1", "limit:" + RANDOM, "3600000"));
+    static List<Load> strings(Clients clients) {
+        return List.of(set(clients, KEYS), get(clients, KEYS));
     }
 
-    List<Load> collectionsAndScript(Clients clients) {
+    static List<Load> collectionsAndScript(Clients clients) {
         return List.of(hset(clients), zadd(clients), lpush(clients), xadd(clients),
                 limiter(clients));
     }
@@ -86,52 +87,54 @@ final class RedisLoads {
         return reply.substring(reply.indexOf('\n') + 1);
     }
 
-    private Load command(String name, Clients clients, int keys,
-            Function<ServerGroup, List<String>> command) {
-        return new Load(name + clients.label, (servers, _, wanted) -> {
-            int requests = Math.max(wanted, clients.connections * clients.pipeline);
-            var cells = benchmark(servers, "-n", requests, "-r", keys, "-c", clients.connections,
-                    "-P", clients.pipeline, command.apply(servers));
-            return new Load.Speed(requests, cells[0], cells[5]);
-        });
+    private static Load command(String name, Clients clients, Supplier<List<String>> command) {
+        return new Load(name + clients.label,
+                (servers, time, _) -> repeat(servers, time, clients, command));
     }
 
-    /// Runs `redis-benchmark`, and returns the rate and the latencies: mean, least, p50, p95, p99, most.
-    double[] benchmark(ServerGroup servers, Object... arguments) {
-        var login = servers.login();
-        var words = Stream.concat(
-                Stream.of("redis-benchmark", "--csv", "-p", servers.port(),
-                        login == null
-                                ? List.of()
-                                : List.of("--tls", "--cacert", login.ca(), "--user", TlsLogin.USER,
-                                        "-a", login.password())),
-                Stream.of(arguments));
-        var row = launcher.run(words.toArray()).strip().lines().toList().getLast();
-        var cells = row.replace("\"", "").split(",", -1);
-        return Stream.of(cells).skip(cells.length - 7L).mapToDouble(Double::parseDouble).toArray();
+    private static Load.Speed repeat(ServerGroup servers, Duration time, Clients clients,
+            Supplier<List<String>> command) throws IOException {
+        Dialogue.Script script = () -> {
+            var pipeline = new ArrayList<List<String>>(clients.pipeline);
+            while (pipeline.size() < clients.pipeline)
+                pipeline.add(command.get());
+            return List.of(pipeline);
+        };
+        return Dialogue.repeat(servers, time, Collections.nCopies(clients.connections, script))
+                .speed(clients.pipeline);
     }
 
     /// A write that a second machine has. For Bellwether, that is any write.
-    static Load replicatedSet() {
-        return new Load("`SET`, `WAIT 1`", (servers, time, _) -> Dialogue.repeat(servers, time,
-                Collections.nCopies(CONNECTIONS, () -> {
-                    var set = List.of("SET", key(ThreadLocalRandom.current().nextInt(KEYS)), VALUE);
-                    return List.of(servers.compiles()
-                            ? List.of(set)
-                            : List.of(set, List.of("WAIT", "1", "0")));
-                })).speed(1));
+    static Load setAndWait() {
+        return dialogue("`SET`, `WAIT 1`", () -> List
+                .of(List.of(List.of("SET", randomKey(KEYS), VALUE), List.of("WAIT", "1", "0"))));
     }
 
     /// The commands with which Sidekiq 7 adds a job, and then those with which it fetches one.
     static Load sidekiq() {
-        var job = "j".repeat(300);
-        var steps = List.of(
+        var arguments = "j".repeat(290);
+        return dialogue("Sidekiq's commands", () -> List.of(
                 List.of(List.of("SADD", "queues", "default"),
-                        List.of("LPUSH", "queue:default", job)),
-                List.of(List.of("BRPOP", "queue:critical", "queue:default", "2")));
-        return new Load("Sidekiq's commands",
-                (servers, time, _) -> Dialogue.repeat(servers, time,
-                        Collections.nCopies(CONNECTIONS, () -> steps)).speed(1));
+                        List.of("LPUSH", "queue:default", random(Integer.MAX_VALUE) + arguments)),
+                List.of(List.of("BRPOP", "queue:critical", "queue:default", "2"))));
+    }
+
+    private static Load dialogue(String name, Dialogue.Script script) {
+        return new Load(name, (servers, time, _) -> Dialogue
+                .repeat(servers, time, Collections.nCopies(CONNECTIONS, script)).speed(1));
+    }
+
+    /// Throughput and latency are the reader's. The CPU time is divided among all requests.
+    static Load readerBesideWriters() {
+        var scripts = new ArrayList<Dialogue.Script>();
+        scripts.add(() -> List.of(List.of(List.of("GET", randomKey(KEYS)))));
+        for (int i = 0; i < WRITERS; i++)
+            scripts.add(() -> List.of(List.of(List.of("SET", randomKey(KEYS), VALUE))));
+        return new Load("one reader beside ten writers", (servers, time, _) -> {
+            var all = Dialogue.repeat(servers, time, scripts);
+            var reader = new Dialogue.Timings(all.time(), all.millis().subList(0, 1)).speed(1);
+            return new Load.Speed(all.speed(1).requests(), reader.perSecond(), reader.p99Millis());
+        });
     }
 
     /// Writes the keys with these numbers.
@@ -160,7 +163,15 @@ final class RedisLoads {
         }
     }
 
-    private static String key(int number) {
+    private static int random(int bound) {
+        return ThreadLocalRandom.current().nextInt(bound);
+    }
+
+    private static String randomKey(int keys) {
+        return key(random(keys));
+    }
+
+    static String key(int number) {
         return "key:" + Long.toString(1_000_000_000_000L + number).substring(1);
     }
 }

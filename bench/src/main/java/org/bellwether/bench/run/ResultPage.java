@@ -1,20 +1,30 @@
 package org.bellwether.bench.run;
 
-import java.util.Map;
-import java.util.Objects;
-import java.util.HashMap;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/// Collects the figures of a run, and writes them into the text of the resource `results.md`.
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Collects the figures of one part, and writes them into its sections of the resource `results.md`.
 final class ResultPage {
     private static final Pattern PLACE = Pattern.compile("\\{\\{([a-z]+)}}");
 
     private final Map<String, String> parts = new HashMap<>();
     private final Map<String, String> charts = new HashMap<>();
+    private final String origin;
+
+    /// @param origin the sentence under each measured section, which names the commit
+    ResultPage(String origin) {
+        this.origin = origin;
+    }
 
     /// Fills the place `{{name}}`.
     void put(String name, Object text) {
@@ -25,24 +35,39 @@ final class ResultPage {
         charts.put(file, svg);
     }
 
-    /// Leaves out the sections whose figures are missing, and returns the page's file.
+    /// Replaces the sections that have all their figures, and keeps the others as they are in the
+    /// folder's page. Returns that file.
     Path write(Path folder) throws IOException {
-        String template;
-        try (var in = Objects.requireNonNull(ResultPage.class.getResourceAsStream("/results.md"))) {
-            template = new String(in.readAllBytes(), UTF_8);
-        }
-        var page = new StringBuilder();
-        for (var section : template.split("(?m)^(?=## )", -1)) {
-            var places = PLACE.matcher(section).results().map(each -> each.group(1)).toList();
-            if (!parts.keySet().containsAll(places)) continue;
-            var text = section;
-            for (var place : places)
-                text = text.replace("{{" + place + "}}", Objects.requireNonNull(parts.get(place)));
-            page.append(text);
-        }
-        Files.createDirectories(folder);
+        var file = Files.createDirectories(folder).resolve("RESULTS.md");
+        var earlier = sectionsOf(Files.exists(file) ? Files.readString(file) : "");
+        var sections = new ArrayList<String>();
+        sectionsOf(template()).forEach((heading, text) -> fill(text)
+                .or(() -> Optional.ofNullable(earlier.get(heading))).ifPresent(sections::add));
         for (var chart : charts.entrySet())
             Files.writeString(folder.resolve(chart.getKey()), chart.getValue());
-        return Files.writeString(folder.resolve("RESULTS.md"), page.toString().strip() + "\n");
+        return Files.writeString(file, String.join("\n\n", sections) + "\n");
+    }
+
+    private Optional<String> fill(String section) {
+        var places = PLACE.matcher(section).results().map(each -> each.group(1)).toList();
+        if (places.isEmpty()) return Optional.of(section);
+        if (!parts.keySet().containsAll(places)) return Optional.empty();
+        var text = section;
+        for (var place : places)
+            text = text.replace("{{" + place + "}}", Objects.requireNonNull(parts.get(place)));
+        return Optional.of(text + "\n\n*" + origin + "*");
+    }
+
+    private static Map<String, String> sectionsOf(String page) {
+        var byHeading = new LinkedHashMap<String, String>();
+        for (var section : page.split("(?m)^(?=## )", -1))
+            byHeading.put(section.lines().findFirst().orElse(""), section.strip());
+        return byHeading;
+    }
+
+    private static String template() throws IOException {
+        try (var in = Objects.requireNonNull(ResultPage.class.getResourceAsStream("/results.md"))) {
+            return new String(in.readAllBytes(), UTF_8);
+        }
     }
 }

@@ -6,15 +6,17 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The options of `bench/run`.
 ///
 /// @param home    the checkout that is measured
-/// @param against a commit or another checkout, whose nodes take turns too
+/// @param against the commit or checkout of `--compare`; null in any other run
 /// @param loads   those of `--compare`; empty in any other run
 /// @param setting the name and value of a cluster setting for this checkout; empty for none
 /// @param turn    for how long one system gets one load
@@ -25,32 +27,52 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
         List<String> setting, String memoryLimit, int rounds, Duration turn,
         int keys, Path dir, Path out) {
     static final String USAGE = """
-            bench/run [--against VERSION] [--only redis,postgres,warmup,http,grpc,watch,size,import,distance,failover,slowdisk,start]
-                      [--rounds 3] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
+            bench/run [--only PART,...] [--rounds 5] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
 
-            Builds this checkout and measures it beside the peers on the PATH, in about 40 minutes. A whole
-            run writes bench/RESULTS.md and its charts; a run with --only writes to bench/target.
-            It needs Linux, redis-server and redis-benchmark. Optional: valkey-server, kvrocks, etcd,
-            wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ.
+            Builds this checkout and measures it beside the peers on the PATH, in about an hour. The parts are
+            %s.
+            Each part replaces its own sections of RESULTS.md and keeps the others. A whole run writes to bench,
+            and one with --only to bench/target. To continue a run, use --only with --out bench.
+            --rounds and --seconds are for the main figures; the others get about half of each.
+            --keys is for the part size; import copies a fifth of them.
+            It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
+            etcd, wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ.
 
-            bench/run --compare VERSION [--loads LOAD,...] [--rounds 6] [--seconds 1] [--keys 100000]
-                      [--memory-limit 4g] [--setting NAME=VALUE] [--dir DIR]
+            bench/run --compare VERSION [--loads LOAD,...] [--rounds 6] [--seconds 2] [--keys 100000]
+                      [--memory-limit 2g] [--setting NAME=VALUE] [--dir DIR]
 
             Compares this checkout with another version by CPU time per request, in a few minutes.
+            Both run in the deployed setup of RESULTS.md.
             Only this checkout gets the --setting, so `--compare .` measures what a setting costs.
-            VERSION is a commit, or the directory of a checkout. A LOAD is bullmq, sidekiq, or one of set,
+            VERSION is a commit, or the directory of a checkout. A LOAD is bullmq, sidekiq, reader, or one of set,
             get, hset, zadd, lpush, xadd and limiter, which may end in -pipelined or -alone (one client).
-            The default is\s"""
-            + CommitComparison.USUAL_LOADS;
+            The default is %s"""
+            .formatted(Part.names(List.of(Part.values())), CommitComparison.USUAL_LOADS);
 
     enum Part {
-        START, DISTANCE, FAILOVER, SLOWDISK, HTTP, GRPC, WATCH, REDIS, POSTGRES, WARMUP, SIZE, IMPORT
+        REDIS, WARMUP, CONNECT, IDLE, FAILOVER, SLOWDISK, START, DISTANCE, POSTGRES, RATIS, HTTP, GRPC, WATCH, SIZE, IMPORT;
+
+        /// Returns the value of `--only` for these parts.
+        static String names(List<Part> parts) {
+            return parts.stream().map(part -> part.name().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining(","));
+        }
+    }
+
+    /// For the main figures, in which a change of a tenth should show.
+    Turns.Schedule full() {
+        return new Turns.Schedule(rounds, turn);
+    }
+
+    Turns.Schedule brief() {
+        return new Turns.Schedule(Math.ceilDiv(rounds, 2),
+                Duration.ofSeconds(Math.ceilDiv(turn.toSeconds(), 2)));
     }
 
     /// @throws IllegalArgumentException with a message for the user
     static RunOptions parse(Path home, List<String> arguments) throws IOException {
         boolean compares = arguments.contains("--compare");
-        var ofThisMode = compares ? "compare|loads|setting|memory-limit" : "against|only|out";
+        var ofThisMode = compares ? "compare|loads|setting|memory-limit" : "only|out";
         var given = new HashMap<String, String>();
         for (int i = 0; i < arguments.size(); i += 2) {
             var name = arguments.get(i);
@@ -60,7 +82,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
                 throw new IllegalArgumentException(name + " needs a value");
             given.put(name, arguments.get(i + 1));
         }
-        var against = given.get(compares ? "--compare" : "--against");
+        var against = given.get("--compare");
         if (against != null && !Checkout.exists(home, against))
             throw new IllegalArgumentException(against + " is neither a commit nor a checkout");
         var only = given.get("--only");
@@ -69,9 +91,9 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
                         ? loads(given.getOrDefault("--loads", CommitComparison.USUAL_LOADS))
                         : List.of(),
                 setting(given.get("--setting")),
-                given.getOrDefault("--memory-limit", BellNodes.MEMORY_LIMIT),
-                number(given, "--rounds", compares ? 6 : 3),
-                Duration.ofSeconds(number(given, "--seconds", compares ? 1 : 2)),
+                given.getOrDefault("--memory-limit", BellNodes.DEPLOYED_MEMORY_LIMIT),
+                number(given, "--rounds", compares ? 6 : 5),
+                Duration.ofSeconds(number(given, "--seconds", 2)),
                 number(given, "--keys", compares ? RedisLoads.KEYS : 10_000_000),
                 folder(given, "--dir", home.resolve("data/bench")),
                 folder(given, "--out", home.resolve(only == null ? "bench" : "bench/target")));

@@ -14,9 +14,6 @@ import org.bellwether.etcd.proto.PutRequest;
 import org.bellwether.etcd.proto.RangeRequest;
 
 /// Measures the latency of a writer and a reader on a leader whose fsyncs are slow.
-///
-/// `strace` delays the fsyncs, because etcd makes its system calls without libc, where a preloaded
-/// library could intercept them. Tracing slows the other calls too, so the baseline is also traced.
 final class SlowDiskBench {
     private static final Duration FSYNC_DELAY = Duration.ofMillis(200);
     private static final Duration BASELINE_TIME = Duration.ofSeconds(3);
@@ -35,23 +32,30 @@ final class SlowDiskBench {
         boolean succeedsAt(int port);
     }
 
+    private interface LeaderDisk {
+        /// Returns what ends the delay.
+        Runnable delayFsyncs(Duration delay);
+    }
+
     private record Latencies(Spread millis, int errors) {}
 
-    private record ProbedSystem(ServerGroup servers, Probe write, Probe read) {}
+    private record ProbedSystem(ServerGroup servers, LeaderDisk disk, Probe write, Probe read) {}
 
     SlowDiskBench(Launcher launcher) {
         this.launcher = launcher;
     }
 
     void measure(RunOptions options, ResultPage page) throws IOException {
-        if (!canTrace()) {
-            System.err.println("the slow disk is left out: it needs strace, and may need root");
-            return;
-        }
         var peers = new Peers(launcher);
-        addRows(withRedisClients(new BellNodes(launcher, options.home()).startAll("Bellwether")));
-        addRows(withRedisClients(peers.redisWithSentinels("Redis with Sentinel")));
-        if (Launcher.isInstalled("etcd")) addRows(withEtcdClients(peers.etcd("etcd")));
+        var disk = new FsyncDelay(launcher, Duration.ZERO);
+        var nodes = new BellNodes(launcher, options.home());
+        nodes.addPrefix(node -> node == 0 ? disk.prefix() : List.of());
+        addRows(withRedisClients(nodes.startAll("Bellwether"), disk));
+        addRows(withRedisClients(peers.redisWithSentinels("Redis with Sentinel", disk), disk));
+        if (Launcher.isInstalled("etcd") && canTrace())
+            addRows(withEtcdClients(peers.etcd("etcd")));
+        else
+            System.err.println("etcd is left out: it needs etcd and strace, and may need root");
         page.put("slowdisk", table);
     }
 
@@ -62,17 +66,22 @@ final class SlowDiskBench {
                 || !Files.exists(scope) || Files.readString(scope).startsWith("0"));
     }
 
-    private static ProbedSystem withRedisClients(ServerGroup servers) {
-        return new ProbedSystem(servers,
+    private static ProbedSystem withRedisClients(ServerGroup servers, FsyncDelay library) {
+        LeaderDisk disk = delay -> {
+            library.set(delay);
+            return () -> library.set(Duration.ZERO);
+        };
+        return new ProbedSystem(servers, disk,
                 port -> !RedisLine.answers(port, "SET", "written", "value").isEmpty(),
                 port -> !RedisLine.answers(port, "GET", "other").isEmpty());
     }
 
-    private static ProbedSystem withEtcdClients(ServerGroup servers) {
+    private ProbedSystem withEtcdClients(ServerGroup servers) {
         var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("written"))
                 .setValue(ByteString.copyFromUtf8("value")).build();
         var range = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("other")).build();
-        return new ProbedSystem(servers, grpc("Put", put), grpc("Range", range));
+        return new ProbedSystem(servers, delay -> trace(servers.processes().getFirst(), delay),
+                grpc("Put", put), grpc("Range", range));
     }
 
     private static Probe grpc(String method, Message request) {
@@ -94,23 +103,24 @@ final class SlowDiskBench {
         }
         addRow(system, Duration.ZERO, BASELINE_TIME);
         addRow(system, FSYNC_DELAY, SLOW_TIME);
+        system.servers.kill();
     }
 
     private void addRow(ProbedSystem system, Duration delay, Duration time) {
         int port = system.servers.port();
-        var tracer = delayFsyncs(system.servers.processes().getFirst(), delay);
+        var endDelay = system.disk.delayFsyncs(delay);
         var reader = CompletableFuture.supplyAsync(() -> repeat(system.read, port, time));
         var writes = repeat(system.write, port, time);
         var reads = reader.join();
-        tracer.destroy();
-        tracer.onExit().join();
+        endDelay.run();
         table.add(system.servers.name(), Long.toString(delay.toMillis()),
                 ResultTable.tenths(writes.millis), ResultTable.tenths(reads.millis),
                 ResultTable.whole(writes.errors + reads.errors));
     }
 
-    /// The delay lasts until the returned process exits.
-    private Process delayFsyncs(Process server, Duration delay) {
+    /// etcd makes its system calls without libc, so a preloaded library cannot delay them. Tracing
+    /// slows its other calls too, so its baseline is also traced.
+    private Runnable trace(Process server, Duration delay) {
         var injection = delay.isZero()
                 ? List.of()
                 : List.of("-e", "inject=fsync,fdatasync:delay_enter=" + delay.toMillis() + "ms");
@@ -120,7 +130,10 @@ final class SlowDiskBench {
             if (!tracer.process().isAlive()) throw new IllegalStateException(tracer.output());
             return tracer.output().contains("attached");
         });
-        return tracer.process();
+        return () -> {
+            tracer.process().destroy();
+            tracer.process().onExit().join();
+        };
     }
 
     private static Latencies repeat(Probe probe, int port, Duration time) {

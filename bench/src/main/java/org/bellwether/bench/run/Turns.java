@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,17 +17,24 @@ import java.util.stream.IntStream;
 final class Turns {
     private static final int FIRST_REQUESTS = 2_000;
     private static final Duration FIRST_TURN = Duration.ofMillis(300);
-    /// The same for every JVM. The time of its compiler does not show whether it is warm, because the
-    /// compiler of a busy node yields to the requests.
-    private static final int WARM_UP_PASSES = 6;
-    /// For a run with few loads.
-    private static final int WARM_UP_TURNS_MIN = 20;
     private static final Duration WARM_UP_TURN = Duration.ofSeconds(1);
+    private static final Duration NATIVE_WARM_UP = Duration.ofSeconds(4);
+    /// The warm-up of JVMs grows with the code that they compile. The time of a compiler does not
+    /// show whether it is done, because the compiler of a busy node yields to the requests.
+    private static final Duration WARM_UP_PER_SERVING_JVM = Duration.ofSeconds(11);
+    private static final Duration WARM_UP_PER_LOAD = Duration.ofSeconds(3);
 
-    private final RunOptions options;
-    private final Map<ServerGroup, List<Load>> loads = new LinkedHashMap<>();
+    private final Map<Turn, Schedule> schedules = new LinkedHashMap<>();
     private final Map<Turn, List<Sample>> samples = new HashMap<>();
     private final Map<Turn, Double> lastRates = new HashMap<>();
+
+    /// How often, and for how long, a system gets a load.
+    record Schedule(int rounds, Duration turn) {
+        @Override
+        public String toString() {
+            return rounds + " × " + turn.toSeconds() + " s";
+        }
+    }
 
     private record Turn(ServerGroup servers, Load load) {}
 
@@ -42,55 +48,51 @@ final class Turns {
         }
     }
 
-    Turns(RunOptions options) {
-        this.options = options;
+    void add(ServerGroup servers, List<Load> loads, Schedule schedule) {
+        for (var load : loads)
+            schedules.put(new Turn(servers, load), schedule);
     }
 
-    /// Adds a peer with those of the loads whose commands it accepts.
-    void addAccepted(ServerGroup servers, List<Load> offered) throws IOException {
-        var accepted = new ArrayList<Load>();
-        for (var load : offered) {
-            try {
-                measure(new Turn(servers, load), FIRST_TURN);
-                accepted.add(load);
-            } catch (IllegalStateException refused) {
-                System.err.println(servers.name() + " gets no " + load.name() + ": "
-                        + refused.getMessage());
-            }
-        }
-        loads.put(servers, accepted);
-    }
-
-    /// Adds a system, and warms it up.
-    void add(ServerGroup servers, List<Load> itsLoads) throws IOException {
-        loads.put(servers, itsLoads);
-        System.err.println("warming up " + servers.name());
-        int passes = Math.max(WARM_UP_PASSES, WARM_UP_TURNS_MIN / itsLoads.size());
-        for (int pass = 0; pass < (servers.compiles() ? passes : 2); pass++) {
-            for (var load : itsLoads)
-                measure(new Turn(servers, load), pass == 0 ? FIRST_TURN : WARM_UP_TURN);
-        }
-    }
-
+    /// Warms up all systems, and then measures the loads in the order in which they were added.
     void run() throws IOException {
-        var order = new ArrayList<>(loads.keySet());
-        // The longest list has all loads, in their order.
-        var all = Collections.max(loads.values(), Comparator.comparingInt(List::size));
-        for (int round = 1; round <= options.rounds(); round++) {
-            for (var load : all) {
-                for (var servers : order) {
-                    if (!loads.getOrDefault(servers, List.of()).contains(load)) continue;
-                    var turn = new Turn(servers, load);
-                    var sample = measure(turn, options.turn());
-                    samples.computeIfAbsent(turn, _ -> new ArrayList<>()).add(sample);
-                    System.err.printf(Locale.ROOT,
-                            "round %d, %s, %s: %.0f/s, p99 %.1f ms, CPU %.1f us, loop %.1f us%n",
-                            round, load.name(), servers.name(), sample.perSecond, sample.p99Millis,
-                            sample.micros, sample.loopMicros);
-                }
+        var order = new ArrayList<>(
+                schedules.keySet().stream().map(Turn::servers).distinct().toList());
+        var loads = schedules.keySet().stream().map(Turn::load).distinct().toList();
+        int rounds = schedules.values().stream().mapToInt(Schedule::rounds).max().orElseThrow();
+        for (var servers : order)
+            warmUp(servers);
+        for (int round = 1; round <= rounds; round++) {
+            for (var load : loads) {
+                for (var servers : order)
+                    takeIfScheduled(new Turn(servers, load), round);
             }
-            Collections.rotate(order, -Math.ceilDiv(order.size(), options.rounds()));
+            Collections.rotate(order, -Math.ceilDiv(order.size(), rounds));
         }
+    }
+
+    private void warmUp(ServerGroup servers) throws IOException {
+        System.err.println("warming up " + servers.name());
+        var own = schedules.keySet().stream().filter(turn -> turn.servers.equals(servers)).toList();
+        var time = servers.compiles()
+                ? WARM_UP_PER_SERVING_JVM.multipliedBy(servers.ports().size())
+                        .plus(WARM_UP_PER_LOAD.multipliedBy(own.size()))
+                : NATIVE_WARM_UP;
+        long began = System.nanoTime();
+        for (int pass = 0; System.nanoTime() - began < time.toNanos(); pass++) {
+            for (var turn : own)
+                measure(turn, pass == 0 ? FIRST_TURN : WARM_UP_TURN);
+        }
+    }
+
+    private void takeIfScheduled(Turn turn, int round) throws IOException {
+        var schedule = schedules.get(turn);
+        if (schedule == null || round > schedule.rounds) return;
+        var sample = measure(turn, schedule.turn);
+        samples.computeIfAbsent(turn, _ -> new ArrayList<>()).add(sample);
+        System.err.printf(Locale.ROOT,
+                "round %d, %s, %s: %.0f/s, p99 %.1f ms, CPU %.1f us, loop %.1f us, JIT %.1f us%n",
+                round, turn.load.name(), turn.servers.name(), sample.perSecond, sample.p99Millis,
+                sample.micros, sample.loopMicros, sample.compilerMicros);
     }
 
     private Sample measure(Turn turn, Duration time) throws IOException {

@@ -5,9 +5,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Measures BullMQ on a leader whose code is not compiled yet, as a multiple of a warm leader.
+/// Measures BullMQ on deployed nodes whose code is not compiled yet, as a multiple of warm ones.
 final class WarmUpBench {
     private static final int JOBS = 10_000;
+    private static final int STARTS = 2;
     private static final Duration JOBS_TIME_MAX = Duration.ofMinutes(2);
     private static final Duration WARM_UP = Duration.ofMinutes(1);
 
@@ -18,17 +19,17 @@ final class WarmUpBench {
             System.err.println("the warm-up is left out: it needs npm");
             return;
         }
-        var bullMq = new BullMqLoads(launcher, options.home());
-        var loads = List.of(bullMq.added(JOBS), bullMq.finished());
-        var nodes = new BellNodes(launcher, options.home());
-        var warm = nodes.startAll("warm");
+        var loads = new BullMqLoads(launcher, options.home()).both(BullMqLoads.CLIENTS, JOBS);
+        var nodes = new BellNodes(launcher, options.home(), BellNodes.DEPLOYED_MEMORY_LIMIT);
+        var warm = nodes.startDeployed("warm");
         for (long began = System.nanoTime(); System.nanoTime() - began < WARM_UP.toNanos();)
             rates(warm, loads);
         var started = new ArrayList<Pair>();
-        for (int round = 0; round < options.rounds(); round++) {
-            var cold = new BellNodes(launcher, options.home()).startAll("cold");
+        for (int round = 0; round < STARTS; round++) {
+            var cold = new BellNodes(launcher, options.home(), BellNodes.DEPLOYED_MEMORY_LIMIT)
+                    .startDeployed("cold");
             var rates = rates(cold, loads);
-            cold.processes().forEach(node -> node.destroyForcibly().onExit().join());
+            cold.kill();
             started.add(new Pair(rates, rates(warm, loads)));
         }
         // Each of the two replicas leads for the first time once.
