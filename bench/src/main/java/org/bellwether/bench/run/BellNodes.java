@@ -25,7 +25,7 @@ final class BellNodes {
     private final int peer;
     /// The first of the ports at which the nodes reach each other.
     private int advertisedPeer;
-    private String firstTerm = "";
+    private String expectedTerm = "";
     private IntFunction<List<String>> prefix = _ -> List.of();
     private @Nullable TlsLogin login;
     private boolean spreadsClients;
@@ -99,7 +99,7 @@ final class BellNodes {
         }
         BenchCluster.await("three voters", START_MAX,
                 () -> status().split("\"voter\": ?true", -1).length == 4);
-        firstTerm = term();
+        expectedTerm = term();
         return new ServerGroup(name, port, List.copyOf(processes), true);
     }
 
@@ -118,7 +118,7 @@ final class BellNodes {
     }
 
     boolean hadElection() {
-        return !term().equals(firstTerm);
+        return !term().equals(expectedTerm);
     }
 
     /// Starts a node, and returns when it has answered a linearizable read.
@@ -156,6 +156,7 @@ final class BellNodes {
     ServerGroup transferTo(int node) {
         var name = "n" + (node + 1);
         admin("transfer", name);
+        expectedTerm = term();
         return group(name, node);
     }
 
@@ -174,8 +175,7 @@ final class BellNodes {
         if (!password.find()) throw new IllegalStateException("`bell user add` shows no password");
         login = TlsLogin.of(password.group(1), dirOf(0).resolve("ca.pem"));
         // A link that was dialed again may have moved the leadership.
-        admin("transfer", "n1");
-        firstTerm = term();
+        transferTo(0);
         return group(name, 0);
     }
 

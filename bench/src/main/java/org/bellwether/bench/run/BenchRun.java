@@ -39,12 +39,7 @@ public final class BenchRun {
         for (var part : options.parts()) {
             long began = System.nanoTime();
             try (var launcher = new Launcher(options.dir())) {
-                var page = newPage(options, launcher);
-                measure(part, options, launcher, page);
-                System.out.println("wrote " + page.write(options.out()));
-            } catch (IOException | RuntimeException failure) {
-                failure.printStackTrace();
-                failed.add(part);
+                if (!measureAndWrite(part, options, launcher)) failed.add(part);
             }
             System.out.printf("the part %s took %.0f s%n", RunOptions.Part.names(List.of(part)),
                     (System.nanoTime() - began) / 1e9);
@@ -53,6 +48,19 @@ public final class BenchRun {
         System.err.println("bench/run: repeat the failed parts with --only "
                 + RunOptions.Part.names(failed) + " --out " + options.out());
         System.exit(1);
+    }
+
+    private static boolean measureAndWrite(RunOptions.Part part, RunOptions options,
+            Launcher launcher) {
+        try {
+            var page = newPage(options, launcher);
+            measure(part, options, launcher, page);
+            System.out.println("wrote " + page.write(options.out()));
+            return true;
+        } catch (IOException | RuntimeException failure) {
+            failure.printStackTrace();
+            return false;
+        }
     }
 
     private static void measure(RunOptions.Part part, RunOptions options, Launcher launcher,

@@ -49,7 +49,7 @@ final class CommitComparison {
         var ourNodes = new BellNodes(launcher, options.home(), options.memoryLimit());
         var theirs = start(theirNodes, other.name(), List.of());
         var ours = start(ourNodes, "this checkout", options.setting());
-        turns.run();
+        turns.run(ourNodes, theirNodes);
         var report = """
                 This checkout as a multiple of %s: the median of %d rounds, and their range.
                 CPU is the time of all three nodes for one request, without the JIT compilers. Loop is that of the leader's

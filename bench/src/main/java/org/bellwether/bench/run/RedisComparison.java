@@ -54,7 +54,7 @@ final class RedisComparison {
             add(servers, List.of(), concat(usual, rare));
         add(plainOurs, strings, pipelinedStrings);
         add(plainRedis, concat(jobs, strings), concat(pipelinedStrings, jobsOfOneClient));
-        turns.run();
+        turns.run(nodes);
         if (nodes.hadElection())
             System.err.println("warning: there was an election, so the loop may be a replica's");
 

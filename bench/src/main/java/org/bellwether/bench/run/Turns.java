@@ -54,13 +54,17 @@ final class Turns {
     }
 
     /// Warms up all systems, and then measures the loads in the order in which they were added.
-    void run() throws IOException {
+    ///
+    /// @param clusters their first node leads again after the warm-up, which may overload it
+    void run(BellNodes... clusters) throws IOException {
         var order = new ArrayList<>(
                 schedules.keySet().stream().map(Turn::servers).distinct().toList());
         var loads = schedules.keySet().stream().map(Turn::load).distinct().toList();
         int rounds = schedules.values().stream().mapToInt(Schedule::rounds).max().orElseThrow();
         for (var servers : order)
             warmUp(servers);
+        for (var nodes : clusters)
+            nodes.transferTo(0);
         for (int round = 1; round <= rounds; round++) {
             for (var load : loads) {
                 for (var servers : order)
