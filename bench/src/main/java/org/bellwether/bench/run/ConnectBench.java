@@ -13,7 +13,8 @@ final class ConnectBench {
     private ConnectBench() {}
 
     static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
-        var table = new ResultTable("server", "median, ms", "longest, ms", "clients above 1 s");
+        var table = new ResultTable("server", "median, ms", "longest, ms", "clients above 1 s",
+                "failed");
         var peers = new Peers(launcher);
         // This warms up the clients' own code.
         connectAll(peers.deployedRedis("warm-up", "redis-server", "always"), 0);
@@ -37,13 +38,17 @@ final class ConnectBench {
         try (var clients = new LoadClients(servers)) {
             var waits = new ArrayList<CompletableFuture<Double>>();
             long began = System.nanoTime();
-            for (int i = 0; i < CLIENTS; i++)
-                waits.add(clients.connect(server).thenApply(_ -> (System.nanoTime() - began) / 1e6));
-            var millis = clients.await(waits, Duration.ZERO);
+            for (int i = 0; i < CLIENTS; i++) {
+                waits.add(clients.connect(server).thenApply(_ -> (System.nanoTime() - began) / 1e6)
+                        .exceptionally(_ -> Double.NaN));
+            }
+            var millis = clients.await(waits, Duration.ZERO).stream().filter(Double::isFinite)
+                    .toList();
             var spread = Spread.of(millis.stream().mapToDouble(each -> each));
             return List.of(servers.name(), ResultTable.whole(spread.median()),
                     ResultTable.whole(spread.most()),
-                    ResultTable.whole((double) millis.stream().filter(it -> it > 1_000).count()));
+                    ResultTable.whole((double) millis.stream().filter(it -> it > 1_000).count()),
+                    ResultTable.whole(CLIENTS - millis.size()));
         }
     }
 }

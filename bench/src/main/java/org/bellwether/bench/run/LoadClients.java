@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -41,17 +42,22 @@ final class LoadClients implements AutoCloseable {
         this.loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     }
 
-    /// Completes when the server has answered the login, or a `PING` if it needs none.
+    /// Completes when the server has answered the login, or a `PING` if it needs none. A failure
+    /// until then concerns only this future.
     CompletableFuture<LoadConnection> connect(int client) {
         var ready = new CompletableFuture<LoadConnection>();
+        Consumer<Throwable> onFailure = cause -> {
+            ready.completeExceptionally(cause);
+            if (!ready.isCompletedExceptionally()) failure.completeExceptionally(cause);
+        };
         var login = servers.login();
         var connecting = new Bootstrap().group(loop).channel(NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) SILENCE_MAX.toMillis())
-                .handler(new Pipeline())
+                .handler(new Pipeline(onFailure))
                 .connect(InetAddress.getLoopbackAddress(), servers.portOf(client));
         var _ = connecting.addListener(connected -> {
             if (!connected.isSuccess()) {
-                failure.completeExceptionally(connected.cause());
+                onFailure.accept(connected.cause());
                 return;
             }
             var connection = connecting.channel().pipeline().get(LoadConnection.class);
@@ -62,6 +68,12 @@ final class LoadClients implements AutoCloseable {
     }
 
     private final class Pipeline extends ChannelInitializer<Channel> {
+        private final Consumer<Throwable> onFailure;
+
+        Pipeline(Consumer<Throwable> onFailure) {
+            this.onFailure = onFailure;
+        }
+
         @Override
         protected void initChannel(Channel channel) {
             if (tls != null) {
@@ -69,7 +81,7 @@ final class LoadClients implements AutoCloseable {
                 handler.setHandshakeTimeoutMillis(SILENCE_MAX.toMillis());
                 channel.pipeline().addLast(handler);
             }
-            channel.pipeline().addLast(new LoadConnection(channel, failure::completeExceptionally));
+            channel.pipeline().addLast(new LoadConnection(channel, onFailure));
         }
     }
 
@@ -79,7 +91,7 @@ final class LoadClients implements AutoCloseable {
     }
 
     /// @param planned for how long the work is meant to run
-    /// @throws IllegalStateException if any connection fails or hangs
+    /// @throws IllegalStateException if the work or an established connection fails or hangs
     <T> List<T> await(List<CompletableFuture<T>> work, Duration planned) {
         var all = CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new));
         try {
