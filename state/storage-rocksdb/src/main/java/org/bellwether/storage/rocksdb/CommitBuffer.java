@@ -41,7 +41,7 @@ final class CommitBuffer {
             var change = changes.get(i);
             var key = change.key();
             var value = change.value();
-            rows.put(key, value);
+            rows.put(key, value, change.before() == null);
             largeRows.add(change);
             growth += (value == null ? 0 : 1) - (change.before() == null ? 0 : 1);
             long was = change.before() == null ? Versioned.NEVER : change.before().expires();
@@ -60,9 +60,12 @@ final class CommitBuffer {
         replacesAll |= replaces;
     }
 
+    /// Adding and removing the same deadline cancel each other. So a released lock or a renewed
+    /// session leaves no tombstone, which the event loop would have to skip in an [ExpirySearch].
     private void expires(long at, Bytes key, boolean does) {
-        expiries.put(new ExpiryRow(at, key), does);
-        expiriesBytes += EXPIRY_BYTES + key.length();
+        var left = expiries.merge(new ExpiryRow(at, key), does,
+                (earlier, now) -> earlier.equals(now) ? now : null);
+        expiriesBytes += (left == null ? -1 : 1) * (EXPIRY_BYTES + key.length());
     }
 
     /// @param listener called when RocksDB has this buffer, which must be the newest, and no later one
@@ -97,9 +100,9 @@ final class CommitBuffer {
         return rows.bytes() + expiriesBytes;
     }
 
-    /// Returns the number of rows, including deleted ones.
+    /// Returns the number of rows that RocksDB gets from this frozen buffer, including tombstones.
     int size() {
-        return rows.size();
+        return rows.order().size();
     }
 
     /// Returns how many more rows the tables have after these commits.

@@ -1,6 +1,7 @@
 package org.bellwether.storage.rocksdb;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
@@ -11,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The newest row of each key in a [CommitBuffer], including deleted ones, and their order.
 ///
+/// A row that came and went within the buffer, as most rows of a job queue do, hides no older row.
+/// The order leaves it out, so RocksDB gets no tombstone for it. Lookups still find it as deleted,
+/// which spares them a read from RocksDB.
+///
 /// *Threads.* One thread at a time; any number of threads once no more rows are added.
 final class FlatRows {
     /// A longer record gets an array of its own, to leave little unused space.
@@ -18,17 +23,21 @@ final class FlatRows {
 
     private final RowRecords records = new RowRecords();
     private final RowIndex places = new RowIndex(records);
+    /// The places of the rows whose keys were absent before this buffer.
+    private final BitSet newRows = new BitSet(0);
     private int filling = -1;
     private long recordBytes;
     private volatile @Nullable RowOrder order;
 
-    /// @param value null for a deleted row
-    void put(Bytes key, @Nullable Versioned value) {
+    /// @param value     null for a deleted row
+    /// @param wasAbsent whether the tables lacked the key before this change
+    void put(Bytes key, @Nullable Versioned value, boolean wasAbsent) {
         int slot = places.find(key);
         if (slot >= 0 && value != null && records.overwrite(places.place(slot), value)) return;
         int size = RowRecords.size(key, value);
         int place = records.append(chunkFor(size), key, value);
         recordBytes += size;
+        if (slot < 0 ? wasAbsent : newRows.get(places.place(slot))) newRows.set(place);
         if (slot < 0) {
             places.add(key, place);
         } else {
@@ -46,16 +55,13 @@ final class FlatRows {
 
     /// Estimates the heap that all rows take, including the records of replaced ones.
     long bytes() {
-        return recordBytes + records.sharedBytes() + (long) RowIndex.ROW_BYTES * places.size();
+        return recordBytes + records.sharedBytes() + (long) RowIndex.ROW_BYTES * places.size()
+                + newRows.size() / Byte.SIZE;
     }
 
     /// [RowIndex#warmAhead]
     void warmAhead(List<Change> changes, int next) {
         places.warmAhead(changes, next);
-    }
-
-    int size() {
-        return places.size();
     }
 
     boolean contains(Bytes key) {
@@ -76,10 +82,19 @@ final class FlatRows {
             places.copyTo(rows);
             // Records that are read in the order of their places cause few cache misses.
             Arrays.sort(rows);
-            known = new RowOrder(records, rows);
+            known = new RowOrder(records, withoutShortLived(rows));
             order = known;
         }
         return known;
+    }
+
+    private long[] withoutShortLived(long[] rows) {
+        int kept = 0;
+        for (long row : rows) {
+            int place = (int) row;
+            if (!newRows.get(place) || !records.isRemoval(place)) rows[kept++] = place;
+        }
+        return kept == rows.length ? rows : Arrays.copyOf(rows, kept);
     }
 
     Bytes key(int place) {

@@ -211,7 +211,7 @@ final class RowRecords implements FlatRecords {
         return bytes(place)[at(place)] == SHARED;
     }
 
-    private boolean isRemoval(int place) {
+    boolean isRemoval(int place) {
         return bytes(place)[at(place)] == BatchRecord.DELETE;
     }
 

@@ -120,9 +120,10 @@ class ExpirySearchTest {
     /// Sessions that are used get a new expiry time again and again.
     @Test
     void searchDoesNotSkipTheTombstonesOfLaterTimes() {
-        for (int second = 0; second < KEYS / BATCH; second++)
+        for (int second = 0; second < KEYS / BATCH; second++) {
             commit(keys(0), endingAt(MIDNIGHT + second * 1_000L));
-        passToRocksDb();
+            passToRocksDb();
+        }
         long last = MIDNIGHT + (KEYS / BATCH - 1) * 1_000L;
         for (long now = MIDNIGHT; now < last; now += 500) {
             long time = now;

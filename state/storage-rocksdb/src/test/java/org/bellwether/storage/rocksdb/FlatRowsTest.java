@@ -62,7 +62,7 @@ class FlatRowsTest {
     }
 
     private void put(Bytes key, @Nullable Versioned value) {
-        rows.put(key, value);
+        rows.put(key, value, false);
         model.put(key, value);
     }
 
