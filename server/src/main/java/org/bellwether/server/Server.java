@@ -157,6 +157,7 @@ public final class Server implements AutoCloseable {
         node.runScripts(scripts);
         this.respBackend = new RespBackend(new RespNode(store, store, store, loop), scripts);
         scripts.drawOn(node.memory());
+        node.onTick(_ -> respBackend.node().onTick());
         respBackend.node().drawOn(node.memory());
         respBackend.node().setRedelivery(node.redelivery());
         respBackend.node().setExports(new Exports(loop, store::watchTables));

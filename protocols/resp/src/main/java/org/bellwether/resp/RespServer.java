@@ -8,7 +8,6 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
@@ -36,8 +35,7 @@ import org.slf4j.LoggerFactory;
 /// Serves Redis clients on one port of a node. Requests, log, state and replies run on the node's own event loop. The
 /// sockets, parsing and the replies to `GET` may be on others.
 public final class RespServer implements FrontEnd {
-    private static final long SECOND_MILLIS = 1_000;
-    private static final long LEADER_CHECK_MILLIS = 10;
+
     /// A proxy may cut its sessions 2 s after `/readyz` fails, with the jobs that are on their way.
     private static final long WORKERS_DRAIN_MILLIS = 1_750;
 
@@ -51,7 +49,7 @@ public final class RespServer implements FrontEnd {
     private final SentinelEvents sentinelEvents;
     private final RateLimitedLogger failureLog = new RateLimitedLogger(
             LoggerFactory.getLogger(RespServer.class));
-    private List<ScheduledFuture<?>> checks = List.of();
+    private @Nullable ScheduledFuture<?> timer;
     private @Nullable NodeTls tls;
 
     /// @param version of this program
@@ -85,10 +83,12 @@ public final class RespServer implements FrontEnd {
             state.clientPort().bind(new Address(host.getHostAddress(), bound.port()),
                     newBootstrap(sockets));
         }
-        checks = List.of(every(SECOND_MILLIS, state::onSecond),
-                every(LEADER_CHECK_MILLIS, this::checkLeader),
-                every(LEADER_CHECK_MILLIS, state.dismissal()::closeQuietConnections));
-        loop.execute(() -> state.node().messages().listen(state.channels()));
+        timer = loop.scheduleAtFixedRate(state::onSecond, 0, 1, TimeUnit.SECONDS);
+        loop.execute(() -> {
+            state.node().messages().listen(state.channels());
+            state.node().addTickListener(this::checkNode);
+            checkNode();
+        });
         return bound;
     }
 
@@ -126,13 +126,10 @@ public final class RespServer implements FrontEnd {
         return true;
     }
 
-    private ScheduledFuture<?> every(long millis, Runnable check) {
-        return loop.scheduleAtFixedRate(check, 0, millis, TimeUnit.MILLISECONDS);
-    }
-
-    /// Catches all exceptions, because the event loop would not run a failed check again.
-    private void checkLeader() {
+    /// Catches all exceptions, because they would stop the node.
+    private void checkNode() {
         try {
+            state.dismissal().retireWorkersIfQuorumEnds();
             var node = state.store().node();
             boolean forCluster = state.config().cluster();
             var leader = ReplicationView.leader(node, forCluster);
@@ -175,7 +172,7 @@ public final class RespServer implements FrontEnd {
     @Override
     public void close() {
         state.clientPort().stopListening();
-        checks.forEach(check -> check.cancel(false));
+        if (timer != null) timer.cancel(false);
         state.keyspaceEvents().setFlags("");
         for (var connection : state.connections())
             connection.flushAndClose();

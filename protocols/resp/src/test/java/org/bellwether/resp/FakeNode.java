@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -120,6 +121,7 @@ public final class FakeNode implements AutoCloseable {
         server = new RespServer(backend, "test",
                 setup.config(), setup.bounds());
         loop.execute(backend::start);
+        var _ = loop.scheduleAtFixedRate(backend.node()::onTick, 0, 10, TimeUnit.MILLISECONDS);
         store.onSecurity = security::apply;
         // Without a certificate, the port takes connections without TLS.
         server.secure(security, tls);

@@ -95,6 +95,7 @@ public final class RealNode implements AutoCloseable {
         node.runScripts(scripts);
         var backend = new RespBackend(
                 new RespNode(node.store(), node.store(), node.store(), eventLoop), scripts);
+        node.onTick(_ -> backend.node().onTick());
         backend.node().setRedelivery(node.redelivery());
         backend.node().setExports(new Exports(loop, node.store()::watchTables));
         server = new RespServer(

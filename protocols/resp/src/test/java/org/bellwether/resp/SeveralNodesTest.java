@@ -86,6 +86,7 @@ class SeveralNodesTest {
         servers.add(new RespServer(backend, "test", RespConfig.DEFAULT));
         loops.next().execute(() -> {
             node.node.runScripts(scripts);
+            node.node.onTick(_ -> backend.node().onTick());
             backend.start();
         });
         addresses.put(node,

@@ -94,7 +94,7 @@ public final class Node {
         wiring.logWriter.start(space, driver);
         parts.transport().start(wiring.newReceiver(driver));
         wiring.cluster.follow(driver.raft().membership());
-        new NodeTicker(parts, wiring, driver).scheduleTick();
+        new NodeTicker(parts, wiring, driver).start();
         // Otherwise the node could answer writes, but be unready until its first heartbeat.
         if (wiring.reads.probeFreshness()) driver.scheduleTurn();
         started.run();
@@ -268,6 +268,12 @@ public final class Node {
     /// Calls the listener on the loop for every event, even one of which this node learns late.
     public void onEvent(Consumer<ClusterEvent> listener) {
         wiring.events.listen(listener);
+    }
+
+    /// Calls the listener on the loop after each tick, with the nanoseconds by which it was late.
+    /// An idle node calls it once in each heartbeat interval.
+    public void onTick(LongConsumer listener) {
+        wiring.timer.listen(listener);
     }
 
     /// Calls the listener on the loop whenever this node has applied new security settings.

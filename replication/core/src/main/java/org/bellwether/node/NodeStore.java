@@ -61,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 /// All methods are called on the node's loop. A callback may run before the method returns.
 public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final NodeContext context;
+    private final TickTimer timer;
     private final Limits limits;
     private final Deadlines deadlines;
     private final Machine machine;
@@ -77,12 +78,13 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final WriteDelays delays;
     private final UnsyncedEntries unsynced;
 
-    NodeStore(NodeContext context, Deadlines deadlines, LocalState state, Writes writes,
-            LargeValueWrites largeValues, ManyPartWrites manyParts, GracefulShutdown shutdown,
-            Reads reads, Waits waits, Broadcast broadcast,
+    NodeStore(NodeContext context, TickTimer timer, Deadlines deadlines, LocalState state,
+            Writes writes, LargeValueWrites largeValues, ManyPartWrites manyParts,
+            GracefulShutdown shutdown, Reads reads, Waits waits, Broadcast broadcast,
             StateMaintenance maintenance, NodeViews views, WriteDelays delays,
             UnsyncedEntries unsynced) {
         this.context = context;
+        this.timer = timer;
         this.limits = deadlines.limits();
         this.deadlines = deadlines;
         this.machine = state.machine();
@@ -114,6 +116,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
+        timer.wake();
         if (isRunning() && !shutdown.refusesWrites() && manyParts.takes(command, reply)) {
             manyParts.add(command, ack, deadlines.nanosAfter(timeout), reply);
             return;
@@ -164,6 +167,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     private void read(Read read, @Nullable Refusal refusal, Consistency consistency,
             Duration timeout, Consumer<? super Outcome> reply) {
+        timer.wake();
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
         } else if (!isRunning()) {
@@ -181,6 +185,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public Wait await(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+        timer.wake();
         if (isRunning() && !shutdown.refusesWrites())
             return waits.add(call, consistency, reply);
         reply.accept(context.notReady());
@@ -194,6 +199,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public void publish(Bytes channel, Bytes message) {
+        timer.wake();
         broadcast.publish(channel, message);
     }
 

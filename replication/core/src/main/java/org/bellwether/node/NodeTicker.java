@@ -8,6 +8,9 @@ import org.bellwether.request.RulesVersion;
 
 /// Does all periodic work of a running node. A *tick* is the unit in which Raft counts time. Work
 /// that is less urgent runs once in each heartbeat interval, on the leader and on followers alike.
+///
+/// An idle node sleeps from one heartbeat to the next ([TickTimer]). A part that needs its ticks on
+/// time, long after the last request, must say so in [#needsEachTick].
 final class NodeTicker {
     private static final Duration DISK_RETRY = Duration.ofSeconds(1);
 
@@ -16,7 +19,8 @@ final class NodeTicker {
     private final NodeWiring wiring;
     private final RaftDriver driver;
     private final Raft raft;
-    private long ticks;
+    private final TickTimer timer;
+    private int ticksUntilHeartbeat;
 
     NodeTicker(NodeParts parts, NodeWiring wiring, RaftDriver driver) {
         this.parts = parts;
@@ -24,16 +28,56 @@ final class NodeTicker {
         this.wiring = wiring;
         this.driver = driver;
         this.raft = driver.raft();
+        this.timer = wiring.timer;
+        this.ticksUntilHeartbeat = config.ticks(config.heartbeat());
     }
 
-    /// Schedules a tick. Each tick schedules the next, until the node stops.
-    void scheduleTick() {
-        wiring.loop.schedule(config.tick(), this::tick);
+    /// Each tick schedules the next, until the node stops.
+    void start() {
+        timer.start(this::tick, this::countSleptTick);
     }
 
     private void tick() {
         if (wiring.context.raft() == null) return;
-        scheduleTick();
+        if (--ticksUntilHeartbeat > 0) {
+            timer.scheduleIn(1);
+            tickParts();
+            return;
+        }
+        // A probe that followed Raft's heartbeat would wait for it, and take another round trip.
+        if (wiring.reads.probeFreshness()) wiring.reads.requestConfirmation();
+        tickParts();
+        heartbeat();
+        beginInterval();
+    }
+
+    /// A leader sleeps until Raft's next heartbeat, so that its status leaves in the same packet.
+    private void beginInterval() {
+        if (wiring.context.raft() == null) return;
+        int idleTicks = timer.takeWasBusy() || needsEachTick() ? 0 : raft.idleTicks();
+        ticksUntilHeartbeat = idleTicks > 0 ? idleTicks : config.ticks(config.heartbeat());
+        timer.scheduleIn(Math.max(1, idleTicks));
+    }
+
+    private boolean needsEachTick() {
+        return wiring.applier.waitingEntries() > 0 || wiring.reads.waitingReads() > 0
+                || !wiring.context.tablesAreTrusted() || wiring.memory.holdsLargeRequests()
+                || wiring.writes.needsTicks() || wiring.redelivery.needsTicks()
+                || wiring.waits.hasTimeoutWithin(config.heartbeat())
+                || raft.leads() && wiring.time.hasRemovalsWithin(config.heartbeat());
+    }
+
+    /// Advances the parts that measure time in ticks.
+    private void countSleptTick(long dueNanos) {
+        if (wiring.context.raft() == null) return;
+        ticksUntilHeartbeat--;
+        wiring.cluster.onSleptTick(raft, dueNanos);
+        driver.countTick();
+        wiring.waits.onTick();
+        wiring.redelivery.failures().onTick();
+    }
+
+    private void tickParts() {
         wiring.memory.update();
         wiring.cluster.onTick(raft);
         driver.onTick();
@@ -46,7 +90,6 @@ final class NodeTicker {
         wiring.assembler.acceptOffers();
         wiring.maintenance.resumeSlowReads();
         wiring.delays.onTick(awaitsLargeMessage());
-        if (++ticks % config.ticks(config.heartbeat()) == 0) heartbeat();
     }
 
     private void heartbeat() {
@@ -84,8 +127,7 @@ final class NodeTicker {
         wiring.cluster.onHeartbeat(raft, now);
         wiring.redelivery.onHeartbeat();
         wiring.preference.onHeartbeat(raft);
-        if (wiring.reads.probeFreshness() || wiring.writes.isWaiting())
-            wiring.context.scheduleTurn();
+        wiring.context.scheduleTurn();
         if (raft.leads()) wiring.cluster.broadcastStatus(raft, wiring.time.elapsedMillis(), now);
     }
 

@@ -69,6 +69,7 @@ final class NodeWiring {
 
     final NodeContext context = new Context();
     final Loop loop;
+    final TickTimer timer;
     final MemoryAccount memory;
     final MemberHeaps heaps;
     final PeerSender sender;
@@ -108,6 +109,7 @@ final class NodeWiring {
         this.settings = parts.settings();
         this.node = node;
         this.loop = new GuardedLoop(parts.platform().loop(), node::halt);
+        this.timer = new TickTimer(loop, settings.cluster().tick());
         var platform = parts.platform().withLoop(loop);
         var self = settings.self();
         var limits = settings.limits();
@@ -188,7 +190,7 @@ final class NodeWiring {
         local.machine().onMessage(messages::logged);
 
         // The interface for clients, which the preferred leader uses too.
-        this.store = new NodeStore(context, deadlines, local, writes, largeValues,
+        this.store = new NodeStore(context, timer, deadlines, local, writes, largeValues,
                 manyParts, shutdown, reads, waits, broadcast, maintenance, views, delays, unsynced);
         this.preference = new LeaderPreference(settings, store, replaceable.voters());
     }
@@ -204,7 +206,7 @@ final class NodeWiring {
     }
 
     PeerReceiver newReceiver(RaftDriver driver) {
-        return new PeerReceiver(settings.self(), context, driver, cluster, writes,
+        return new PeerReceiver(settings.self(), context, timer, driver, cluster, writes,
                 maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays,
                 parts.state().machine(), queues, redelivery.failures(), redelivery.stops());
     }
@@ -216,6 +218,7 @@ final class NodeWiring {
         memory.count(MemoryUse.TRANSFERS, messages::heapBytes);
         memory.shedWith(writes::rejectLargestWaiting);
         memory.shedWith(largeValues::rejectNewest);
+        memory.onDemand(timer::wake);
     }
 
     boolean executesOnLeader() {

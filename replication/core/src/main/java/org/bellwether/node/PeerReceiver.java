@@ -16,19 +16,23 @@ import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Event;
+import org.bellwether.raft.Message;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
 /// Passes messages from other nodes, and changes of their links, to the parts of a node.
-record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, ClusterMonitor cluster,
-        Writes writes, StateMaintenance maintenance, TermChanges terms, ClusterTime time,
-        Broadcast broadcast, Waits waits, PeerSender sender, MessageAssembler assembler,
-        MemberHeaps heaps, WriteDelays delays, Machine machine, QueueMonitor queues,
-        FailureWatch failures, PlannedStops stops) implements Transport.Receiver {
+record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDriver driver,
+        ClusterMonitor cluster, Writes writes, StateMaintenance maintenance, TermChanges terms,
+        ClusterTime time, Broadcast broadcast, Waits waits, PeerSender sender,
+        MessageAssembler assembler, MemberHeaps heaps, WriteDelays delays, Machine machine,
+        QueueMonitor queues, FailureWatch failures,
+        PlannedStops stops) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
+            if (!isRoutine(message)) timer.wake();
+            timer.catchUp();
             cluster.heard(from, message);
             failures.heard(from);
             switch (message) {
@@ -75,9 +79,30 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
         });
     }
 
+    /// Returns whether the nodes of an idle cluster exchange such messages too.
+    private boolean isRoutine(PeerMessage message) {
+        if (message instanceof PeerMessage.Consensus(var about)) {
+            return about.term() == driver.raft().term() && (about instanceof Message.Heartbeat
+                    || about instanceof Message.HeartbeatReply
+                    || about instanceof Message.ReadRequest || about instanceof Message.ReadReply);
+        }
+        return message instanceof PeerMessage.OfNodes || message instanceof PeerMessage.Report
+                || message instanceof PeerMessage.Heaps || message instanceof PeerMessage.Notice
+                || message instanceof PeerMessage.PublishedCount
+                || message instanceof PeerMessage.WaitRequests sent && sent.requests().isEmpty();
+    }
+
+    private void onLinkChange(Runnable task) {
+        context.guard(() -> {
+            timer.wake();
+            timer.catchUp();
+            task.run();
+        });
+    }
+
     @Override
     public void connected(NodeId peer) {
-        context.guard(() -> {
+        onLinkChange(() -> {
             assembler.linkClosed(peer);
             writes.linkReplaced(peer);
             driver.handle(new Event.Connected(peer));
@@ -89,7 +114,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
 
     @Override
     public void disconnected(NodeId peer) {
-        context.guard(() -> {
+        onLinkChange(() -> {
             repliesLost(peer);
             assembler.linkClosed(peer);
             terms.disconnected(peer);
@@ -115,12 +140,12 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
 
     @Override
     public void outgoingOpened(NodeId peer) {
-        context.guard(() -> broadcast.linkOpened(peer));
+        onLinkChange(() -> broadcast.linkOpened(peer));
     }
 
     @Override
     public void outgoingClosed(NodeId peer) {
-        context.guard(() -> {
+        onLinkChange(() -> {
             repliesLost(peer);
             sender.linkClosed(peer);
         });

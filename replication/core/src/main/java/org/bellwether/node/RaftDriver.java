@@ -269,6 +269,10 @@ final class RaftDriver implements LogWriter.Owner {
         // Dropping appends is safe, because the leader sends them again.
         if (context.memory().freeBytes() < 0) postponed.clear();
         processPostponed();
+        countTick();
+    }
+
+    void countTick() {
         handle(strain.skipsTick(raft) ? new Event.PauseExpected() : new Event.Tick());
     }
 

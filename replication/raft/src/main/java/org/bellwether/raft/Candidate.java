@@ -78,6 +78,11 @@ final class Candidate implements Role {
     }
 
     @Override
+    public int idleTicks() {
+        return 0;
+    }
+
+    @Override
     public void tick() {
         // Vote requests leave when this node's own vote is synced, so the timer starts only then.
         boolean hasAsked = isPreVote() || ownVoteCounts;

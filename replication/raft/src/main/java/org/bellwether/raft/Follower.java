@@ -90,6 +90,15 @@ final class Follower implements Role {
     }
 
     @Override
+    public int idleTicks() {
+        int heartbeat = core.config.heartbeatTicks();
+        // A lease relies on ticks that never come in a burst, even if this node's clock jumps.
+        boolean isIdle = hearsLeader() && silentTicks < 2 * heartbeat
+                && electionTicksLeft > heartbeat && core.withholdVoteTicksLeft() == 0;
+        return isIdle ? heartbeat : 0;
+    }
+
+    @Override
     public void tick() {
         silentTicks++;
         if (hearsLeader() && core.suspicion.leaderSilentFor(silentTicks)) {

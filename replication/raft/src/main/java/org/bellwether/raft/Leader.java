@@ -222,8 +222,12 @@ final class Leader implements Role {
     }
 
     private boolean isHeard(NodeId peer) {
+        return isHeardWithin(core.config.electionTicksMin(), peer);
+    }
+
+    private boolean isHeardWithin(int ticks, NodeId peer) {
         var follower = followers.get(peer);
-        return follower != null && follower.silentTicks < core.config.electionTicksMin();
+        return follower != null && follower.silentTicks < ticks;
     }
 
     long matchOf(NodeId peer) {
@@ -328,6 +332,14 @@ final class Leader implements Role {
     }
 
     // Time.
+
+    @Override
+    public int idleTicks() {
+        int heartbeat = core.config.heartbeatTicks();
+        boolean isIdle = !transferring() && core.electorate()
+                .isMajority(id -> id.equals(core.self) || isHeardWithin(2 * heartbeat, id));
+        return isIdle ? heartbeat - heartbeatTicks : 0;
+    }
 
     @Override
     public void tick() {

@@ -136,6 +136,13 @@ public class Raft {
         return effects;
     }
 
+    /// Returns how many ticks may arrive together, at the time of the last, without delaying a
+    /// heartbeat or an election. That is at most one heartbeat interval, and 0 unless the whole log
+    /// is synced and committed under a punctual leader.
+    public final int idleTicks() {
+        return appliedAndSyncedIndex() == log.last().index() ? role.idleTicks() : 0;
+    }
+
     private void tick() {
         boolean unsynced = syncedIndex < log.last().index() || !syncedBallot.equals(ballot);
         unsyncedTicks = unsynced ? unsyncedTicks + 1 : 0;

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 sealed interface Role permits Follower, Candidate, Leader {
     void tick();
 
+    /// See [Raft#idleTicks].
+    int idleTicks();
+
     void received(NodeId from, Message message);
 
     /// The disk has synced a group.

@@ -109,7 +109,7 @@ public final class Metrics implements AutoCloseable {
     public Metrics(Node node, ScheduledExecutorService loop, String version,
             Map<String, ClientPort<?>> ports, Storage storage) {
         this.loop = loop;
-        this.node = new NodeSampler(node, loop, version, ports);
+        this.node = new NodeSampler(node, version, ports);
         this.storage = new StorageSampler(storage);
         this.history = new LoadHistory(ports.values());
     }

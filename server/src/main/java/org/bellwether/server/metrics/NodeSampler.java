@@ -6,7 +6,6 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -45,7 +44,7 @@ final class NodeSampler {
     private final Node node;
     private final String version;
     private final Map<String, ClientPort<?>> ports;
-    private final LoopDelay loopDelay;
+    private final LoopDelay loopDelay = new LoopDelay();
     /// By the name of the protocol.
     private final Map<String, RefusedWrites> refusedWrites = new LinkedHashMap<>();
     private LongSupplier longestTurnNanos = () -> 0;
@@ -57,13 +56,12 @@ final class NodeSampler {
     private final Map<ClusterEvent.Kind, Long> events = new EnumMap<>(ClusterEvent.Kind.class);
 
     /// @param ports by the name of their protocol
-    NodeSampler(Node node, ScheduledExecutorService loop, String version,
+    NodeSampler(Node node, String version,
             Map<String, ClientPort<?>> ports) {
         this.node = node;
         this.version = version;
         this.ports = ports;
         ports.forEach((protocol, port) -> refusedWrites.put(protocol, port.refusedWrites()));
-        this.loopDelay = new LoopDelay(loop);
     }
 
     void countReturnedNodes(LongSupplier count) {
@@ -91,7 +89,7 @@ final class NodeSampler {
         longestTurnNanos = longestTurn;
         node.onLogSync(logSyncs::record);
         node.onEvent(this::count);
-        loopDelay.start();
+        node.onTick(loopDelay::record);
     }
 
     private static void sampleMemory(Samples samples, MemoryAccount account) {

@@ -29,6 +29,8 @@ public final class MemoryAccount {
     final MemoryPool work = new MemoryPool(this);
     /// The sum of all uses except that work and the cache.
     private volatile long measuredBytes;
+    Runnable onDemand = () -> {
+    };
     long waits;
     long rejections;
 
@@ -58,6 +60,11 @@ public final class MemoryAccount {
     /// @param listener adapts to the [#freeBytes] at each tick
     public void onUpdate(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /// @param listener runs when a large request asks for memory, which only ticks can free
+    public void onDemand(Runnable listener) {
+        onDemand = listener;
     }
 
     /// Adds a queue of large requests that have had no effect yet. A committed entry cannot wait for
@@ -110,8 +117,10 @@ public final class MemoryAccount {
 
     public long bytes(MemoryUse use) {
         if (use == MemoryUse.COMMANDS) return work.bytes();
-        return gauges.stream().filter(gauge -> gauge.use == use)
-                .mapToLong(gauge -> gauge.bytes.getAsLong()).sum();
+        long bytes = 0;
+        for (var gauge : gauges)
+            if (gauge.use == use) bytes += gauge.bytes.getAsLong();
+        return bytes;
     }
 
     /// Returns how often a request has waited for memory.

@@ -52,6 +52,7 @@ public final class MemoryPool {
 
     /// Whether the first reservation in the queue may take its memory now.
     boolean admits(long wanted, long nowNanos) {
+        account.onDemand.run();
         account.measure();
         boolean isAlone = bytes() == 0;
         // Further requests leave room for the first one to be executed and applied.

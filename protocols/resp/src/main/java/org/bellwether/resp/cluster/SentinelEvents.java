@@ -28,7 +28,7 @@ public final class SentinelEvents {
         this.server = server;
     }
 
-    /// Called every few milliseconds.
+    /// Called at each tick.
     public void check(NodeView node) {
         var leader = ReplicationView.leader(node, false);
         if (leader == null || node.leads() && node.notReady() != null) return;

@@ -1,6 +1,7 @@
 package org.bellwether.resp.connection;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.bellwether.api.NodeView;
 import org.bellwether.frontend.connections.ClientPort;
@@ -14,6 +15,7 @@ import org.bellwether.frontend.connections.ClientPort;
 public final class ClientDismissal {
     /// Connections without such a moment close with their first reply after this time.
     private static final Duration BUSY_MAX = Duration.ofSeconds(1);
+    private static final long QUIET_CHECK_MILLIS = 10;
     /// Longer than an election.
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(4);
     /// The rest of a longer time between checks does not count: the node was suspended, and has
@@ -40,6 +42,7 @@ public final class ClientDismissal {
         isNodeGoing = true;
         goingSinceNanos = System.nanoTime();
         port.connections().forEach(RespConnection::retire);
+        scheduleQuietCheck();
     }
 
     /// Called when the node could not leave.
@@ -73,10 +76,19 @@ public final class ClientDismissal {
         return isNodeGoing;
     }
 
-    /// Called every few milliseconds.
-    public void closeQuietConnections() {
+    /// Called at each tick.
+    public void retireWorkersIfQuorumEnds() {
         if (isQuorumEnding()) retireWorkers();
+    }
+
+    private void scheduleQuietCheck() {
+        var _ = respNode.loop().schedule(this::closeQuietConnections, QUIET_CHECK_MILLIS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private void closeQuietConnections() {
         if (!isNodeGoing) return;
+        scheduleQuietCheck();
         dismiss(connection -> !connection.isEnding()
                 && (connection.isQuiet() || isLate() && connection.hasRequests()));
     }
@@ -92,7 +104,7 @@ public final class ClientDismissal {
 
     /// Sentinel clients stay with a former leader, and ask for the new one only when their
     /// connection closes. So it closes them if it may be cut off, or if its disk blocks it.
-    /// Called every few milliseconds.
+    /// Called at each tick.
     public void closeIfUnableToServe(NodeView node) {
         long now = System.nanoTime();
         long gap = Math.min(now - checkedNanos, CHECK_GAP_MAX.toNanos());

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// State that all Redis ports of one node share. A node without such a port has it too, because it
 /// answers other nodes and may run scripts. Used only on the node's event loop.
 public final class RespNode {
-    private static final long CHECK_MILLIS = 50;
+    private static final long SUBSCRIPTION_CHECK_NANOS = 50_000_000;
     /// A client's ID ends with its node's number, so that no two nodes give out the same.
     private static final int NODE_NUMBERS = 1_000;
 
@@ -54,7 +54,10 @@ public final class RespNode {
     private final Map<Setting, String> localValues = new EnumMap<>(Setting.class);
     private Settings ofCluster = Settings.DEFAULT;
     private Settings settings = Settings.DEFAULT;
-    private List<ScheduledFuture<?>> timers = List.of();
+    private final List<Runnable> tickListeners = new ArrayList<>();
+    /// Null before the start and after the end.
+    private @Nullable ScheduledFuture<?> timer;
+    private long subscriptionsDueNanos = System.nanoTime();
     /// Whether the local values wait for the end of an upgrade.
     private boolean awaitsUpgrade;
     private @Nullable Exports exports;
@@ -86,13 +89,26 @@ public final class RespNode {
         notices.start();
         configure();
         feed.followSettings(this::onSettings);
-        timers = List.of(
-                loop.scheduleAtFixedRate(subscriptions::check, 0, CHECK_MILLIS,
-                        TimeUnit.MILLISECONDS),
-                loop.scheduleAtFixedRate(() -> {
-                    onSecond();
-                    everySecond.run();
-                }, 0, 1, TimeUnit.SECONDS));
+        timer = loop.scheduleAtFixedRate(() -> {
+            onSecond();
+            everySecond.run();
+        }, 0, 1, TimeUnit.SECONDS);
+        subscriptions.check();
+    }
+
+    /// Called at each tick of the node: every 10 ms, or every 100 ms while it is idle. A timer of
+    /// this front end would keep an idle node awake.
+    public void onTick() {
+        if (timer == null) return;
+        tickListeners.forEach(Runnable::run);
+        long now = System.nanoTime();
+        if (now - subscriptionsDueNanos < 0) return;
+        subscriptionsDueNanos = now + SUBSCRIPTION_CHECK_NANOS;
+        subscriptions.check();
+    }
+
+    public void addTickListener(Runnable listener) {
+        tickListeners.add(listener);
     }
 
     private void onSecond() {
@@ -104,7 +120,8 @@ public final class RespNode {
     }
 
     public void close() {
-        timers.forEach(timer -> timer.cancel(false));
+        if (timer != null) timer.cancel(false);
+        timer = null;
         pause.end();
     }
 

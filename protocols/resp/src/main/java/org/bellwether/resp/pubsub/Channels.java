@@ -72,7 +72,7 @@ public final class Channels implements Messages.Listener {
         early.remove(subscriber);
     }
 
-    /// Called every few milliseconds.
+    /// Called at each tick.
     public void checkCaughtUp() {
         if (!early.isEmpty() && !isBehindLog.getAsBoolean()) early.clear();
     }

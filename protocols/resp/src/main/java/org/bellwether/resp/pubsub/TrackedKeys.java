@@ -158,7 +158,7 @@ public final class TrackedKeys implements ChangeFeed.Follower {
         clients.forEach(Tracking::invalidateAll);
     }
 
-    /// Called every few milliseconds.
+    /// Called at each tick.
     ///
     /// @param stalenessMax above which this node counts as cut off
     public void checkFreshness(NodeView node, Duration stalenessMax) {

@@ -203,6 +203,12 @@ public final class ClusterMonitor {
             vitals.onTick(raft, maintenance.bytesApplied(), loop.nanoTime());
     }
 
+    /// Sends no ping, because it would carry a tick that has passed.
+    public void onSleptTick(Raft raft, long dueNanos) {
+        health.tick(raft, dueNanos);
+        vitals.onSleptTick();
+    }
+
     public void onHeartbeat(Raft raft, long nowNanos) {
         links.updateLinks();
         health.onHeartbeat(raft, maintenance.bytesApplied(), nowNanos);

@@ -20,7 +20,8 @@ import org.bellwether.transport.PeerMessage.Vitals;
 /// like those of the network. If it misses most ticks, it reports no round trip, because it would
 /// seem nearer than the others.
 final class VitalsExchange {
-    private static final int ROUNDS_PER_ELECTION_TIMEOUT = 3;
+    /// Of an election timeout. That is three heartbeats, so an idle node pings as often as others.
+    private static final int ROUND_PERCENT = 30;
     /// If the leader replicates this much in a round, its pings may queue behind the entries, as
     /// those of any other leader would.
     private static final long BULK_BYTES = 1 << 20;
@@ -62,11 +63,15 @@ final class VitalsExchange {
         pongs.put(from, new LastPong(nowNanos, roundTrip, pong.vitals()));
     }
 
+    void onSleptTick() {
+        ticks++;
+    }
+
     /// @param bytesApplied size of all entries applied since the start of this process
     void onTick(Raft raft, long bytesApplied, long nowNanos) {
         ticks++;
         long roundNanos = nowNanos - roundBeganNanos;
-        if (roundNanos < electionNanos / ROUNDS_PER_ELECTION_TIMEOUT) return;
+        if (roundNanos < electionNanos * ROUND_PERCENT / 100) return;
         boolean missesTicks = 2 * (ticks - roundBeganTick) * tickNanos < roundNanos;
         roundBeganTick = ticks;
         roundBeganNanos = nowNanos;

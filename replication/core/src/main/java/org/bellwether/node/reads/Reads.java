@@ -198,7 +198,7 @@ public final class Reads {
     }
 
     /// Asks Raft to confirm how fresh this node is, unless a confirmation is under way. Returns
-    /// whether the end of this turn is needed for it.
+    /// whether [#requestConfirmation] must follow.
     public boolean probeFreshness() {
         return linearizable.probeFreshness();
     }

@@ -66,7 +66,7 @@ public final class FailureWatch {
         calmFromNanos = nowNanos + AFTERMATH_NANOS;
     }
 
-    void onTick() {
+    public void onTick() {
         long step = nowNanos == 0 ? 1 : loop.nanoTime() - readNanos;
         readNanos = loop.nanoTime();
         if (step < SILENCE_NANOS) {

@@ -242,6 +242,11 @@ public final class Redelivery implements PopTracker {
         return isUrgent && failures.knowsFailuresUntil(Math.max(pop.sentNanos, lastUnhurriedNanos));
     }
 
+    /// Returns whether pops wait for a timer, or the cluster is about to stop.
+    public boolean needsTicks() {
+        return !known.isEmpty() || kept.pops() > 0 || stops.endsQuorum();
+    }
+
     public void onHeartbeat() {
         if (queues.isOff() && known.isEmpty()) {
             failures.forgetMembers();

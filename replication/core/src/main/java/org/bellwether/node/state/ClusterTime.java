@@ -1,5 +1,6 @@
 package org.bellwether.node.state;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,6 +137,16 @@ public final class ClusterTime {
                 || new HistoryRetention(machine.catalog(), now).isDue();
         if (isDue && context.proposeRemoval(now, fittingInEntry(expired)))
             pace.removed(raft.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
+    }
+
+    /// Returns whether [#removeExpired] will find rows within this time.
+    public boolean hasRemovalsWithin(Duration time) {
+        var now = stamp();
+        var then = new Stamp(now.elapsedMillis() + time.toMillis(),
+                now.hasDate() ? now.dateMillis() + time.toMillis() : 0);
+        var catalog = machine.catalog();
+        return catalog.flushedKeys(storage.metadata().keys()) > 0
+                || !storage.expiredKeys(catalog.expiryClocks(then), 1).isEmpty();
     }
 
     /// If the date goes back, all rows must go that have expired before.

@@ -64,7 +64,11 @@ final class WaitRegistry {
     }
 
     boolean hasOverdue() {
-        return !byDueTime.isEmpty() && byDueTime.first().dueNanos <= nowNanos();
+        return hasDueWithin(0);
+    }
+
+    boolean hasDueWithin(long nanos) {
+        return !byDueTime.isEmpty() && byDueTime.first().dueNanos <= nowNanos() + nanos;
     }
 
     void expire() {

@@ -1,5 +1,6 @@
 package org.bellwether.node.waits;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
@@ -121,6 +122,10 @@ public final class Waits {
         reads.onTick();
         if (leading != null) leading.onTick();
         if (registry.hasOverdue()) turn.schedule();
+    }
+
+    public boolean hasTimeoutWithin(Duration time) {
+        return registry.hasDueWithin(time.toNanos());
     }
 
     private void work() {

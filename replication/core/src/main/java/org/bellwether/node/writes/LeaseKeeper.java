@@ -104,6 +104,10 @@ final class LeaseKeeper {
             received.addAll(message.times());
     }
 
+    boolean hasTimers() {
+        return timers != null && !timers.isEmpty();
+    }
+
     /// Passes the received times on if this node has won the election, and drops them if it has
     /// not.
     void onTick(Raft raft, WriteRole role) {

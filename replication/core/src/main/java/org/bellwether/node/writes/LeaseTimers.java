@@ -201,6 +201,10 @@ final class LeaseTimers {
                     new InheritedTime(time.id(), time.serial(), now + 1_000 * time.leftMillis()));
     }
 
+    boolean isEmpty() {
+        return byDeadline.isEmpty() && overdue.isEmpty();
+    }
+
     /// @param submit adds a write, and runs the task after its outcome
     void onTick(BiConsumer<LeaseEdit.End, Runnable> submit) {
         long now = clock.nowMicros();

@@ -367,6 +367,11 @@ public final class Writes {
         if (role instanceof LeaderWrites leader) leader.onTick();
     }
 
+    /// Returns whether writes or leases wait for a timer.
+    public boolean needsTicks() {
+        return hasUnanswered() || leases.hasTimers();
+    }
+
     /// Answers the writes whose time is over.
     public void expire(Raft raft, long nowNanos) {
         if (stages.inbox.hasOverdue(nowNanos)) stages.inbox.expire(nowNanos, whyNotAccepted(raft));
