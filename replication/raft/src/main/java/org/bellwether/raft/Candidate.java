@@ -13,6 +13,7 @@ final class Candidate implements Role {
     private final TreeSet<NodeId> grantedBy = new TreeSet<>();
     private int electionTicksLeft;
     private boolean ownVoteCounts;
+    private @Nullable NodeId yieldedTo;
 
     Candidate(Raft core, Message.VoteKind kind) {
         this.core = core;
@@ -60,6 +61,7 @@ final class Candidate implements Role {
     }
 
     private void sendVoteRequests(boolean onceSynced) {
+        yieldedTo = null;
         long term = isPreVote() ? core.term() + 1 : core.term();
         var request = new Message.VoteRequest(term, kind, core.log.last());
         for (var voter : core.electorate().voters()) {
@@ -103,7 +105,7 @@ final class Candidate implements Role {
     public void received(NodeId from, Message message) {
         switch (message) {
             case Message.VoteReply reply -> {
-                if (reply.kind() != kind || !reply.granted()) return;
+                if (reply.kind() != kind || !reply.granted() || from.equals(yieldedTo)) return;
                 grantedBy.add(from);
                 countVotes();
             }
@@ -125,6 +127,13 @@ final class Candidate implements Role {
         if (isPreVote() || ownVoteCounts) return;
         ownVoteCounts = core.ballotIsSynced();
         countVotes();
+    }
+
+    /// Two nodes whose requests for pre-votes cross would both win them, and then split the votes.
+    /// So the one with the higher ID ignores the other's pre-vote, until it asks again.
+    void grantedPreVote(NodeId rival) {
+        if (isPreVote() && rival.compareTo(core.self) < 0 && core.yieldsTo(rival))
+            yieldedTo = rival;
     }
 
     private void countVotes() {

@@ -18,6 +18,7 @@ final class Voting {
         if (request.kind() == Message.VoteKind.PRE_VOTE) {
             boolean granted = request.term() > core.term() && upToDate && !hasLeader;
             if (granted && core.role() instanceof Follower follower) follower.grantedPreVote(from);
+            if (granted && core.role() instanceof Candidate rival) rival.grantedPreVote(from);
             core.out.send(from, new Message.VoteReply(granted ? request.term() : core.term(),
                     request.kind(), granted));
             return;

@@ -92,6 +92,18 @@ class PreVoteTest {
         assertTrue(voter.isDiskIdle());
     }
 
+    @Test
+    void crossingRequestsDoNotSplitTheVotes() {
+        var three = new Cores(3).link();
+        three.isolate(three.elect(three.n(1)));
+        for (var node : three.others(three.n(1))) {
+            while (node.raft().leader() != null)
+                node.tick(1);
+        }
+        three.settle();
+        assertTrue(three.n(2).raft().leads());
+    }
+
     /// The refusal also tells the candidate the current term.
     @Test
     void preVoteForAnOldTermIsRefused() {
