@@ -270,7 +270,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final long LIFETIME_MILLIS_MAX = Long.MAX_VALUE - (1L << 42);
     /// While the leader replicates a batch of writes, the next batch grows until it reaches this size, …
     public static final int BATCH_BYTES = 32 * 1024;
-    /// … or until this time has passed since the previous batch.
+    /// … or until this time has passed since the previous batch. A running sync can extend it.
     public static final Duration BATCH_WAIT = Duration.ofMillis(1);
     /// How long the leader delays the news of a commit, so that the next batch can carry it.
     public static final Duration COMMIT_NEWS_WAIT = Duration.ofMillis(1);

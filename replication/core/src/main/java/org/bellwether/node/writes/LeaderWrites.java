@@ -35,9 +35,8 @@ final class LeaderWrites implements WriteRole {
     private final Storage storage;
     private final Inbox inbox;
     private final FencedRequests fenced = new FencedRequests();
-    private final DelayedTurn batchTimer;
+    private final BatchPace pace;
     private EntryMaker maker;
-    private long batchDueNanos;
 
     LeaderWrites(WriteParts parts, WriteStages stages, LeaseKeeper leases, Raft raft,
             LeaderTerm term) {
@@ -49,8 +48,7 @@ final class LeaderWrites implements WriteRole {
         this.context = parts.context();
         this.storage = parts.storage();
         this.inbox = stages.inbox;
-        this.batchTimer = new DelayedTurn(parts);
-        this.batchDueNanos = parts.loop().nanoTime();
+        this.pace = new BatchPace(parts, stages);
         this.maker = parts.legacy().entryMaker(new LegacyWrites.LeaderParts(parts.state(),
                 parts.limits(), context, raft, inbox, stages.appended, parts.safeguards()), term);
     }
@@ -124,21 +122,14 @@ final class LeaderWrites implements WriteRole {
         if (storage.isCongested()) {
             // The writes wait until the storage has caught up, which a full one cannot do.
             if (storage.isFull()) inbox.answerAll(STORAGE_FULL);
-        } else if (term.acceptsWrites(raft) && !isBatchFilling()
+        } else if (term.acceptsWrites(raft) && !pace.isFilling(raft)
                 && stages.appended.work() < Limits.APPENDED_WORK_BYTES) {
             boolean onlyForwarded = parts.order().holdsBack(raft.term());
+            int waiting = inbox.size();
+            long began = parts.loop().nanoTime();
             if (entryMaker().appendWrites(onlyForwarded, reserve))
-                batchDueNanos = parts.loop().nanoTime() + Limits.BATCH_WAIT.toNanos();
+                pace.appended(waiting - inbox.size(), began);
         }
-    }
-
-    /// Whether to wait for more writes. Each batch costs every node a sync. So while one is on its
-    /// way, the next one grows until it is large enough, or the wait would cost more than the sync.
-    private boolean isBatchFilling() {
-        if (stages.appended.entryCount() == 0 || inbox.bytes() >= Limits.BATCH_BYTES) return false;
-        long leftNanos = batchDueNanos - parts.loop().nanoTime();
-        if (leftNanos > 0) batchTimer.schedule(leftNanos);
-        return leftNanos > 0;
     }
 
     /// Answers each [Command.StopProgram], and returns the other changes. A script on the loop has

@@ -1,0 +1,54 @@
+package org.bellwether.node.writes;
+
+import java.time.Duration;
+import org.bellwether.api.Limits;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.raft.Raft;
+
+/// Decides for how long a leader collects writes. Each batch costs every node a message, a sync and
+/// a commit to its storage. So while one batch is on its way, the next one grows: for
+/// [Limits#BATCH_WAIT], and then until the leader's disk is free. Before that, it would only wait
+/// in the disk's queue, where no write can join it.
+final class BatchPace {
+    private static final long WAIT_NANOS = Limits.BATCH_WAIT.toNanos();
+    /// Batches that are this far apart cost little.
+    private static final long DISK_WAIT_NANOS = Duration.ofMillis(10).toNanos();
+
+    private final Loop loop;
+    private final WriteStages stages;
+    private final DelayedTurn timer;
+    private long appendedNanos;
+    /// The mean execution time in the last batch.
+    private long nanosPerWrite;
+
+    BatchPace(WriteParts parts, WriteStages stages) {
+        this.loop = parts.loop();
+        this.stages = stages;
+        this.timer = new DelayedTurn(parts);
+        this.appendedNanos = loop.nanoTime() - DISK_WAIT_NANOS;
+    }
+
+    /// Whether to wait for more writes. The wait for the disk needs no timer, because each sync,
+    /// commit and tick starts a turn.
+    boolean isFilling(Raft raft) {
+        if (stages.appended.entryCount() == 0 || stages.inbox.bytes() >= Limits.BATCH_BYTES)
+            return false;
+        long waitedNanos = loop.nanoTime() - appendedNanos;
+        if (waitedNanos < DISK_WAIT_NANOS && awaitsDisk(raft)) return true;
+        if (waitedNanos >= WAIT_NANOS) return false;
+        timer.schedule(WAIT_NANOS - waitedNanos);
+        return true;
+    }
+
+    /// Writes that take long, such as scripts, run during the sync. A disk that is behind the
+    /// majority may be sick, and must not set the pace.
+    private boolean awaitsDisk(Raft raft) {
+        return raft.syncedIndex() < raft.last().index() && raft.syncedIndex() >= raft.commitIndex()
+                && stages.inbox.size() * nanosPerWrite < WAIT_NANOS;
+    }
+
+    void appended(int writes, long beganNanos) {
+        appendedNanos = loop.nanoTime();
+        nanosPerWrite = (appendedNanos - beganNanos) / Math.max(1, writes);
+    }
+}
