@@ -202,7 +202,7 @@ final class NodeWiring {
                 settings.cluster().forRaft(settings.limits()), parts.platform().random(),
                 recovered);
         return new RaftDriver(raft, settings, loop, parts.state().storage(), parts.transport(),
-                context, logWriter, applier, writes, reads, terms, cluster, maintenance);
+                context, logWriter, applier, writes, reads, waits, terms, cluster, maintenance);
     }
 
     PeerReceiver newReceiver(RaftDriver driver) {

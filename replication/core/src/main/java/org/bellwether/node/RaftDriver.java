@@ -17,6 +17,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.state.StateMaintenance;
+import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Effects;
 import org.bellwether.raft.Envelope;
@@ -51,6 +52,7 @@ final class RaftDriver implements LogWriter.Owner {
     private final EntryApplier applier;
     private final Writes writes;
     private final Reads reads;
+    private final Waits waits;
     private final TermChanges terms;
     private final ClusterMonitor cluster;
     private final StateMaintenance maintenance;
@@ -72,7 +74,7 @@ final class RaftDriver implements LogWriter.Owner {
 
     RaftDriver(Raft raft, NodeSettings settings, Loop loop, Storage storage, Transport transport,
             NodeContext context, LogWriter logWriter,
-            EntryApplier applier, Writes writes, Reads reads, TermChanges terms,
+            EntryApplier applier, Writes writes, Reads reads, Waits waits, TermChanges terms,
             ClusterMonitor cluster, StateMaintenance maintenance) {
         this.raft = raft;
         this.loop = loop;
@@ -86,6 +88,7 @@ final class RaftDriver implements LogWriter.Owner {
         this.applier = applier;
         this.writes = writes;
         this.reads = reads;
+        this.waits = waits;
         this.terms = terms;
         this.cluster = cluster;
         this.maintenance = maintenance;
@@ -152,6 +155,7 @@ final class RaftDriver implements LogWriter.Owner {
         if (turnScheduled) return;
         turnScheduled = true;
         loop.atEndOfTurn(() -> {
+            waits.endTurn();
             turnScheduled = false;
             if (context.raft() != null) endTurn();
         });

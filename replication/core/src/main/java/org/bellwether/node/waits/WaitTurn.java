@@ -13,6 +13,8 @@ final class WaitTurn {
     private final Loop loop;
     private final Runnable work;
     private boolean isScheduled;
+    /// Whether the work is scheduled for the end of this turn, and not for a later one.
+    private boolean isDue;
     /// Time spent since the loop last had the chance to do something else.
     private long usedNanos;
     private long beganNanos;
@@ -27,7 +29,8 @@ final class WaitTurn {
         if (isScheduled) return;
         isScheduled = true;
         if (usedNanos < TURN_NANOS) {
-            loop.atEndOfTurn(this::run);
+            isDue = true;
+            loop.atEndOfTurn(this::runIfDue);
         } else {
             loop.schedule(Duration.ZERO, () -> {
                 usedNanos = 0;
@@ -36,7 +39,12 @@ final class WaitTurn {
         }
     }
 
+    void runIfDue() {
+        if (isDue) run();
+    }
+
     private void run() {
+        isDue = false;
         isScheduled = false;
         beganNanos = loop.nanoTime();
         work.run();

@@ -138,6 +138,11 @@ public final class Waits {
         reads.work();
     }
 
+    /// Does the work of this turn now, so that its pops and messages join the node's other ones.
+    public void endTurn() {
+        turn.runIfDue();
+    }
+
     /// Answers all calls, because the node stops.
     public void close(String why) {
         isClosed = true;
