@@ -59,6 +59,8 @@ public final class Redelivery implements PopTracker {
     private long keptBytesMax = Limits.KEPT_BYTES_MAX;
     private int batchesInFlight;
     private long lastBatchNanos;
+    /// Due confirmations leave with the next pop, whose entry they share, or else at the next tick.
+    private boolean areConfirmationsDue;
     private long lastNumber;
     /// The last pop that began while the quorum was not ending. Later ones deliver no job.
     private long lastTimelyNumber;
@@ -137,6 +139,7 @@ public final class Redelivery implements PopTracker {
 
     @Nullable
     PopDelivery begin(Recipient recipient) {
+        writeDueConfirmations();
         if (known.size() >= Limits.KEPT_POPS_MAX) return null;
         if (lastNumber == 0) lastNumber = parts.platform().firstRequestId();
         var id = new PopId(parts.settings().self(), ++lastNumber);
@@ -221,11 +224,8 @@ public final class Redelivery implements PopTracker {
             decide(sent.getFirst());
         while (!inDoubt.isEmpty() && now - inDoubt.getFirst().sentNanos >= DOUBT_NANOS)
             confirm(inDoubt.getFirst());
-        if (now - lastBatchNanos >= BATCH_NANOS) {
-            lastBatchNanos = now;
-            for (int i = batchesInFlight; i < BATCHES_IN_FLIGHT_MAX && !toConfirm.isEmpty(); i++)
-                writeConfirmations();
-        }
+        writeDueConfirmations();
+        areConfirmationsDue = now - lastBatchNanos >= BATCH_NANOS;
         sweep.onTick(raft);
     }
 
@@ -253,6 +253,14 @@ public final class Redelivery implements PopTracker {
         } else {
             failures.observe(parts.node().get(), parts.cluster().get());
         }
+    }
+
+    private void writeDueConfirmations() {
+        if (!areConfirmationsDue || toConfirm.isEmpty()) return;
+        areConfirmationsDue = false;
+        lastBatchNanos = failures.nowNanos();
+        for (int i = batchesInFlight; i < BATCHES_IN_FLIGHT_MAX && !toConfirm.isEmpty(); i++)
+            writeConfirmations();
     }
 
     private void writeConfirmations() {
