@@ -18,8 +18,6 @@ final class BatchPace {
     private final WriteStages stages;
     private final DelayedTurn timer;
     private long appendedNanos;
-    /// The mean execution time in the last batch.
-    private long nanosPerWrite;
 
     BatchPace(WriteParts parts, WriteStages stages) {
         this.loop = parts.loop();
@@ -40,15 +38,14 @@ final class BatchPace {
         return true;
     }
 
-    /// Writes that take long, such as scripts, run during the sync. A disk that is behind the
+    /// Scripts take long to execute, so they run during the sync. A disk that is behind the
     /// majority may be sick, and must not set the pace.
     private boolean awaitsDisk(Raft raft) {
         return raft.syncedIndex() < raft.last().index() && raft.syncedIndex() >= raft.commitIndex()
-                && stages.inbox.size() * nanosPerWrite < WAIT_NANOS;
+                && !stages.inbox.contains(write -> write.command.isScript);
     }
 
-    void appended(int writes, long beganNanos) {
+    void appended() {
         appendedNanos = loop.nanoTime();
-        nanosPerWrite = (appendedNanos - beganNanos) / Math.max(1, writes);
     }
 }

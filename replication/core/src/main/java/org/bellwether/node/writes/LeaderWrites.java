@@ -125,10 +125,7 @@ final class LeaderWrites implements WriteRole {
         } else if (term.acceptsWrites(raft) && !pace.isFilling(raft)
                 && stages.appended.work() < Limits.APPENDED_WORK_BYTES) {
             boolean onlyForwarded = parts.order().holdsBack(raft.term());
-            int waiting = inbox.size();
-            long began = parts.loop().nanoTime();
-            if (entryMaker().appendWrites(onlyForwarded, reserve))
-                pace.appended(waiting - inbox.size(), began);
+            if (entryMaker().appendWrites(onlyForwarded, reserve)) pace.appended();
         }
     }
 
