@@ -191,6 +191,32 @@ class SnapshotTest {
         }
     }
 
+    @Test
+    void oneSnapshotSufficesIfLessThanItsSizeIsWrittenMeanwhile() throws Exception {
+        var tight = new MaintenanceConfig(EAGER.flushBytes(), EAGER.flushAfter(), 0, Duration.ZERO,
+                256 * KIB, EAGER.markerEvery(), EAGER.sliceBytes(), 0);
+        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, tight)) {
+            var leader = cluster.leader();
+            put(leader, 0, 200);
+            await("log compaction", () -> base(leader) > 100);
+            var transfers = new ConcurrentSkipListSet<Long>();
+            var hasWritten = new AtomicBoolean();
+            leader.transport.sendFilter = message -> {
+                if (!(message instanceof PeerMessage.SnapshotSlice slice) || !slice.last())
+                    return Optional.of(message);
+                transfers.add(slice.transfer());
+                return Optional.of(message).filter(_ -> hasWritten.get());
+            };
+            var newNode = cluster.join(leader, "n2");
+            await("the last slice", () -> !transfers.isEmpty());
+            put(leader, 200, 180);
+            hasWritten.set(true);
+            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            assertEquals(1, transfers.size());
+            await("compaction of the held entries", () -> base(leader) > 300);
+        }
+    }
+
     /// The limit also holds if each value is larger than a slice should be.
     @Test
     void snapshotIsSentWithinTheRateLimit() throws Exception {

@@ -11,7 +11,7 @@ import org.bellwether.api.Limits;
 /// @param flushAfter         time after which the tables are made durable, if they have changed
 /// @param keepBytes          size of the log kept behind that, for replicas that are not far behind
 /// @param keepTime           entries applied within this time are kept too, up to `keepBytesMax`
-/// @param keepBytesMax       limit for the kept log, even while a snapshot is being sent
+/// @param keepBytesMax       limit for the kept log; a snapshot that was sent adds its own size
 /// @param sliceBytes         size of one part of a snapshot
 /// @param markerEvery        how often the leader has all nodes compare their tables, if entries
 ///                           were applied; zero for never

@@ -6,13 +6,14 @@ import java.util.function.LongConsumer;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
+import org.bellwether.node.state.CatchUpHold.LogMark;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.StorageCongestedException;
 
 /// Regularly makes the tables durable, and then compacts the log. It keeps the end of the log for
-/// replicas that are not far behind, the entries that follow a snapshot that is being sent, and those
+/// replicas that are not far behind, the entries that the receiver of a snapshot needs, and those
 /// that the backups lack.
 final class Checkpointer {
     private static final long SECOND = 1_000_000_000L;
@@ -88,6 +89,8 @@ final class Checkpointer {
             olderThanKeepTime = samples.removeFirst().applied;
         if (!flushing && !installing && nowNanos - retryNanos >= 0 && isFlushDue(nowNanos))
             flush(nowNanos);
+        source.advanceHolds(raft, new LogMark(storage.appliedIndex(), bytesApplied),
+                isNearlyFull());
         if (!compacting && !suspected) compactLog(raft);
         storage.reclaimSpace();
     }
@@ -150,8 +153,7 @@ final class Checkpointer {
         // A nearly full disk keeps no entries for replicas that are behind, so that it need not refuse writes.
         boolean nearlyFull = isNearlyFull();
         if (!nearlyFull) through = Math.min(through, olderThanKeepTime);
-        if (!full)
-            through = Math.min(through, source.neededAfter(bytesApplied - config.keepBytesMax()));
+        if (!full) through = Math.min(through, source.neededAfter());
         if (nearlyFull) {
             if (through <= compactedWhenFull) return;
             compact(through, 0, asked -> {

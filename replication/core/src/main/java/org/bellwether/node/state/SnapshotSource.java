@@ -11,6 +11,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.state.CatchUpHold.LogMark;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SliceEncoder;
 import org.bellwether.storage.SnapshotStorage;
@@ -41,6 +42,7 @@ public final class SnapshotSource {
     private final MaintenanceConfig config;
     private final Consumer<TableChecksum> damaged;
     private final Map<NodeId, OutgoingTransfer> transfers = new TreeMap<>();
+    private final Map<NodeId, CatchUpHold> holds = new TreeMap<>();
     /// The earliest time for the next slice of any transfer.
     private long nextSliceNanos;
 
@@ -51,7 +53,7 @@ public final class SnapshotSource {
         final View view;
         final SnapshotHead head;
         final long startedNanos;
-        final long bytesApplied;
+        final CatchUpHold hold;
         /// Checksum of the rows that were read. Used by the background thread.
         final TableChecksum.Sum sum = new TableChecksum.Sum();
         /// Used by the background thread.
@@ -77,7 +79,8 @@ public final class SnapshotSource {
             this.view = view;
             this.head = head;
             this.startedNanos = loop.nanoTime();
-            this.bytesApplied = bytesApplied;
+            this.hold = new CatchUpHold(new LogMark(head.position().index(), bytesApplied),
+                    config.keepBytesMax());
             this.usedNanos = startedNanos;
             sent.add(new PeerMessage.SnapshotBegin(transfer, head));
         }
@@ -137,6 +140,7 @@ public final class SnapshotSource {
                 view.metadata());
         var sending = new OutgoingTransfer(from, transfer, view, head, bytesApplied);
         transfers.put(from, sending);
+        holds.put(from, sending.hold);
         context.send(from, sending.sent.getLast());
     }
 
@@ -180,6 +184,7 @@ public final class SnapshotSource {
         sending.part++;
         sending.keys += slice.keys();
         sending.bytes += slice.bytes().length;
+        sending.hold.sent(slice.bytes().length);
         sending.usedNanos = loop.nanoTime();
         if (sending.sent.size() == SliceWindow.sizeMax(sending.head)) sending.sent.removeFirst();
         sending.sent.add(new PeerMessage.SnapshotSlice(sending.transfer, sending.part,
@@ -192,17 +197,23 @@ public final class SnapshotSource {
         return sending.sum.checksum().equals(sending.head.metadata().checksum());
     }
 
-    /// Returns the index after which running transfers need the log, or [Long#MAX_VALUE] if there
-    /// are none.
-    ///
-    /// @param bytesApplied transfers that began before this do not count, because the log has grown
-    ///                     too much since
-    long neededAfter(long bytesApplied) {
+    /// Moves or ends each [CatchUpHold]. After the transfer, only the leader holds its log, and only
+    /// for a connected receiver.
+    void advanceHolds(Raft raft, LogMark applied, boolean isDiskNearlyFull) {
+        holds.entrySet().removeIf(held -> {
+            var report = raft.report(held.getKey());
+            boolean isActive = transfers.containsKey(held.getKey())
+                    || report != null && report.connected();
+            return !isActive || !held.getValue().advance(applied,
+                    report == null ? 0 : report.matchIndex(), isDiskNearlyFull);
+        });
+    }
+
+    /// Returns the index after which receivers need the log, or [Long#MAX_VALUE] if there are none.
+    long neededAfter() {
         long oldest = Long.MAX_VALUE;
-        for (var sending : transfers.values()) {
-            if (sending.bytesApplied >= bytesApplied)
-                oldest = Math.min(oldest, sending.head.position().index());
-        }
+        for (var hold : holds.values())
+            oldest = Math.min(oldest, hold.neededAfter());
         return oldest;
     }
 

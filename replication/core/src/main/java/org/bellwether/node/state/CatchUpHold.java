@@ -1,0 +1,54 @@
+package org.bellwether.node.state;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// The part of the log that the receiver of a snapshot needs, until it has caught up.
+///
+/// If those entries are compacted, the receiver needs another snapshot, which takes as long as the
+/// first, so it may never catch up. The limit for its lag therefore grows with the snapshot: up to
+/// that size, the entries are the cheaper way.
+final class CatchUpHold {
+    /// The lag is known to this fraction of its limit.
+    private static final int MARKS_PER_LIMIT = 16;
+
+    private final long lagBytesMax;
+    /// The marks that the receiver has yet to reach.
+    private final Deque<LogMark> ahead = new ArrayDeque<>();
+    private LogMark reached;
+    private LogMark latest;
+    private long snapshotBytes;
+
+    /// @param bytes size of the entries that this process has applied up to the index
+    record LogMark(long index, long bytes) {}
+
+    /// @param lagBytesMax in addition to the size of the snapshot
+    CatchUpHold(LogMark snapshot, long lagBytesMax) {
+        this.reached = snapshot;
+        this.latest = snapshot;
+        this.lagBytesMax = lagBytesMax;
+    }
+
+    void sent(int sliceBytes) {
+        snapshotBytes += sliceBytes;
+    }
+
+    /// Called at each heartbeat.
+    ///
+    /// @param matchIndex the end of the receiver's log
+    /// @return false if the receiver has caught up, or is too far behind
+    boolean advance(LogMark applied, long matchIndex, boolean isDiskNearlyFull) {
+        if (matchIndex >= latest.index) return false;
+        latest = applied;
+        while (!ahead.isEmpty() && ahead.getFirst().index <= matchIndex)
+            reached = ahead.removeFirst();
+        long limit = lagBytesMax + (isDiskNearlyFull ? 0 : snapshotBytes);
+        var last = ahead.isEmpty() ? reached : ahead.getLast();
+        if (applied.bytes - last.bytes > limit / MARKS_PER_LIMIT) ahead.addLast(applied);
+        return applied.bytes - reached.bytes <= limit;
+    }
+
+    long neededAfter() {
+        return reached.index;
+    }
+}
