@@ -1,5 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
+import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.rocksdb.RocksIterator;
 
 /// Neighbouring rows of a [CommitBuffer] between which RocksDB has no row, as a sorted import writes
 /// them. In a file of their own they overlap nothing, so RocksDB puts that file into its last level:
-/// they pass through no memtable and no compaction. A wrong guess costs only a compaction.
+/// they pass through no memtable and no compaction.
 ///
 /// @param from the rank of the first row in the buffer
 /// @param end  the rank behind the last one
@@ -26,6 +27,7 @@ record NewKeyRun(int from, int end) {
         int least = size - size / 4;
         if (size == 0 || commits.growth() < least) return NONE;
         var middle = Rows.key(commits.keyAt(size / 2));
+        if (isSpannedByCompactedFile(middle, db)) return NONE;
         try (var reading = new ReadOptions().setFillCache(false)
                 .setMaxSkippableInternalKeys(SKIPPED_ROWS_MAX);
                 var stored = db.newIterator(reading)) {
@@ -40,6 +42,15 @@ record NewKeyRun(int from, int end) {
             // Too many tombstones, or a corrupt row, which its next reader reports.
             return NONE;
         }
+    }
+
+    /// Such a file would keep each run out of the last level, as it does the new blocks of a growing
+    /// list. The small files would then cause far more compactions than memtables do. A file of level
+    /// 0 does not count, because its compaction may divide it at the gap.
+    private static boolean isSpannedByCompactedFile(byte[] key, RocksDB db) {
+        return db.getLiveFilesMetaData().stream().anyMatch(file -> file.level() > 0
+                && Arrays.compareUnsigned(file.smallestKey(), key) < 0
+                && Arrays.compareUnsigned(key, file.largestKey()) < 0);
     }
 
     private static @Nullable Bytes keyAt(RocksIterator stored) throws RocksDBException {

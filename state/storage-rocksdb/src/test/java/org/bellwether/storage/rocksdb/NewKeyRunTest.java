@@ -86,6 +86,18 @@ class NewKeyRunTest {
         }
     }
 
+    /// The blocks of a list grow like this, between its older blocks and the catalog.
+    @Test
+    void keysWithinACompactedFileStayInTheMemtable() throws RocksDBException {
+        try (var storage = RocksStorage.open(dir, RocksConfig.DEFAULT)) {
+            commit(storage, IntStream.of(0));
+            storage.database().db().compactRange();
+            commit(storage, IntStream.range(1, ROWS));
+            assertEquals(List.of(), levelsOfRuns(storage));
+            assertLikeModel(storage);
+        }
+    }
+
     @Test
     void scatteredAndReplacedKeysStayInTheMemtable() {
         try (var storage = RocksStorage.open(dir, RocksConfig.DEFAULT)) {
