@@ -89,6 +89,9 @@ final class Tuning implements AutoCloseable {
         // Most reads find their key in a file, and need not search the memtables.
         options.setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
+        // The kernel reads ahead when it sees sequential reads, as of a snapshot or of workers that
+        // drain a long queue. Otherwise each block would wait for the disk.
+        options.setAdviseRandomOnOpen(false);
         neverStall(options);
         // Halves the number of compactions for keys that are written repeatedly, at the cost of more filter checks
         // per read.
