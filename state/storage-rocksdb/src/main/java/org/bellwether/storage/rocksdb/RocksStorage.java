@@ -300,7 +300,8 @@ public final class RocksStorage implements Storage {
     @Override
     public void reclaimSpace() {
         requireOpen();
-        if (config.compacts() && !database.isClosedForWrites()) database.reclaimer.poll();
+        if (config.compacts() && !database.isClosedForWrites())
+            database.reclaimer.poll(System.nanoTime());
     }
 
     @Override

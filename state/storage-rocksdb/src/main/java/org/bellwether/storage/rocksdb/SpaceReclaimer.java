@@ -19,6 +19,9 @@ import org.rocksdb.SstFileMetaData;
 /// writes the tombstones to a file. If that is worth the work, or space is lacking, it also merges all levels into the
 /// last one, in the steps of [CompactionPace]. A queue that is filled as fast as it is emptied causes no pass.
 ///
+/// While the rows keep shrinking and the disk has room, the pass waits. It would rewrite rows that are
+/// about to be deleted, such as the rest of a backlog that workers drain.
+///
 /// *Threads.* The event loop. A pass has a thread of its own, because it can take many minutes.
 final class SpaceReclaimer {
     /// Less than this fraction of a memtable is not worth a file.
@@ -27,6 +30,8 @@ final class SpaceReclaimer {
     private static final int FILES_SHARE = 10;
     /// More deletes usually follow, and new data may soon take the place of the old.
     private static final long DELAY_NANOS = Duration.ofSeconds(3).toNanos();
+    /// Shrinking by this much restarts the delay. That takes about 100 jobs of 1 KB a second.
+    private static final long DRAIN_BYTES_MIN = 256 << 10;
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
     /// RocksDB looks for free space every 5 s.
     private static final long RETRY_NANOS = Duration.ofSeconds(6).toNanos();
@@ -40,8 +45,9 @@ final class SpaceReclaimer {
     private long shrunkSinceMerge;
     /// Whether rows were replaced or deleted since that merge. That is unknown for files of an earlier process.
     private boolean mayHaveOldRows = true;
-    /// When the rows had last shrunk too little for a pass.
-    private long contentNanos = System.nanoTime();
+    /// When the next pass was last postponed, and `shrunkSincePass` at that time.
+    private long postponedNanos = System.nanoTime();
+    private long shrunkWhenPostponed;
     private @Nullable Pass latest;
     private @Nullable DuePass due;
 
@@ -64,31 +70,36 @@ final class SpaceReclaimer {
         shrunkSinceMerge = Math.max(0, shrunkSinceMerge + shrunk);
     }
 
-    /// Called regularly. Starts a pass if one is due.
-    void poll() {
-        long now = System.nanoTime();
+    /// Called regularly. Starts a pass if one is due, and returns whether it did.
+    boolean poll(long now) {
         if (due == null) plan(now);
         var next = due;
-        if (next == null) return;
+        if (next == null) return false;
         // The log itself may be waiting for the space.
         boolean isOverdue = pace.lacksSpace() && now - next.sinceNanos >= RETRY_NANOS;
-        if (!log.covers(next.after) && !isOverdue) return;
+        if (!log.covers(next.after) && !isOverdue) return false;
         due = null;
         database.references.acquire("the storage");
         latest = new Pass(next.merges, next.retries);
         latest.thread.start();
+        return true;
     }
 
     private void plan(long now) {
-        if (shrunkSincePass < shrunkBytesMin) contentNanos = now;
+        boolean keepsShrinking = shrunkSincePass - shrunkWhenPostponed >= DRAIN_BYTES_MIN;
+        if (shrunkSincePass < shrunkBytesMin || keepsShrinking && !pace.hasLittleSpace()) {
+            postponedNanos = now;
+            shrunkWhenPostponed = shrunkSincePass;
+        }
         boolean isUrgent = pace.lacksSpace();
         if (latest != null && !latest.allowsNext(now, isUrgent)) return;
         boolean retries = latest != null && latest.hasFailed;
         boolean needsSpace = isUrgent && mayHaveOldRows;
-        if (!needsSpace && !retries && now - contentNanos < DELAY_NANOS) return;
+        if (!needsSpace && !retries && now - postponedNanos < DELAY_NANOS) return;
         boolean merges = needsSpace || retries
                 || shrunkSinceMerge >= pace.fileBytes() / FILES_SHARE;
         shrunkSincePass = 0;
+        shrunkWhenPostponed = 0;
         if (merges) {
             shrunkSinceMerge = 0;
             mayHaveOldRows = false;

@@ -1,8 +1,11 @@
 package org.bellwether.storage.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +36,22 @@ class SpaceReclaimerTest {
             jobs.awaitFilesOf(JOBS / 10);
             for (int i = 0; i < JOBS; i++)
                 assertEquals(i % 10 == 0, storage.get(StoredJobs.key(i)) != null, "job " + i);
+        }
+    }
+
+    @Test
+    void passWaitsForTheEndOfADrain() {
+        try (var storage = RocksStorage.open(folder, StoredJobs.CONFIG)) {
+            var jobs = fill(storage);
+            var reclaimer = storage.database().reclaimer;
+            long now = System.nanoTime();
+            for (int i = 0; i < JOBS; i++) {
+                jobs.delete(i);
+                now += Duration.ofMillis(50).toNanos();
+                assertFalse(reclaimer.poll(now), "job " + i);
+            }
+            assertTrue(reclaimer.poll(now + Duration.ofSeconds(3).toNanos()));
+            jobs.awaitFilesOf(0);
         }
     }
 
