@@ -32,10 +32,15 @@ import org.jspecify.annotations.Nullable;
 public final class LogWriter {
     /// Space reserved in a full log for the empty entries that begin a leader's term: a few dozen.
     private static final long TERM_START_BYTES = 4096;
-    private static final long NOTE_WHEN_IDLE_NANOS = 500_000_000L;
+    private static final long IDLE_NANOS = 500_000_000L;
     private static final long PAUSE_NANOS = 2_000_000_000L;
     /// Applies while small batches arrive all the time.
     private static final long NOTE_ANYWAY_NANOS = 10_000_000_000L;
+    /// A slice of the next segment delays a batch, and all nodes need that segment at the same time.
+    /// So a log in use prepares one slice for this many bytes of records, which is a quarter of a slice.
+    private static final long BYTES_PER_SLICE = 64 << 10;
+    /// With less room, the next segment is prepared without pauses: it is the reserve for a full disk.
+    private static final long AMPLE_BYTES = 16 << 20;
 
     private final LogStore log;
     private final Executor disk;
@@ -60,6 +65,8 @@ public final class LogWriter {
     private LogSpace space = LogSpace.UNKNOWN;
     /// Used by the disk thread only.
     private LogSpace reportedSpace = LogSpace.UNKNOWN;
+    /// The submitted bytes at that report. Used by the disk thread only.
+    private long reportedBytes;
     /// Bytes of all submitted records, and how many of them `space` takes into account.
     private long submittedBytes;
     private long bytesInSpace;
@@ -173,7 +180,9 @@ public final class LogWriter {
             }
             loop.execute(() -> batchSynced(synced, batch.promises));
             // Each sync may have used up a segment. A full disk must show before the next one is needed.
-            prepareOnDisk(batch.submitted);
+            if (!mayPrepareSlowly(reportedSpace)
+                    || batch.submitted - reportedBytes >= BYTES_PER_SLICE)
+                prepareOnDisk(batch.submitted);
         });
     }
 
@@ -232,6 +241,7 @@ public final class LogWriter {
         // Usually nothing changed, and a report would wake the loop after each sync.
         if (now.level() == reportedSpace.level() && !now.isFull() && !now.isPreparing()) return;
         reportedSpace = now;
+        reportedBytes = submitted;
         loop.execute(() -> prepared(now, submitted));
     }
 
@@ -240,7 +250,16 @@ public final class LogWriter {
         bytesInSpace = submitted;
         preparing = false;
         preparedNanos = loop.nanoTime();
-        if (now.isPreparing() && !busy) prepare();
+        boolean pauses = mayPrepareSlowly(now) && submittedBytes > 0 && !isIdle(preparedNanos);
+        if (now.isPreparing() && !busy && !pauses) prepare();
+    }
+
+    private static boolean mayPrepareSlowly(LogSpace space) {
+        return space.level() == Level.PREPARING && space.bytesLeft() >= AMPLE_BYTES;
+    }
+
+    private boolean isIdle(long nowNanos) {
+        return nowNanos - busySinceNanos >= IDLE_NANOS;
     }
 
     private void prepare() {
@@ -271,8 +290,7 @@ public final class LogWriter {
 
     /// A note costs as much as two or three batches, so it should rarely delay one.
     private boolean isTimeToNote(long nowNanos) {
-        return nowNanos - busySinceNanos >= NOTE_WHEN_IDLE_NANOS
-                || nowNanos - notedNanos >= NOTE_ANYWAY_NANOS;
+        return isIdle(nowNanos) || nowNanos - notedNanos >= NOTE_ANYWAY_NANOS;
     }
 
     /// Must be called before anything is submitted.

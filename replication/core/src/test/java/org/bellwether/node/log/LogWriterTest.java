@@ -45,6 +45,7 @@ class LogWriterTest implements LogWriter.Owner {
             .bootstrapEntry();
     private static final LogConfig CONFIG = new LogConfig(1 << 16, 0, 1 << 14);
     private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final int MIB = 1 << 20;
     private static final long SECOND = 1_000_000_000L;
 
     @TempDir
@@ -120,6 +121,46 @@ class LogWriterTest implements LogWriter.Owner {
         loop.nanos += RETRY.toNanos();
         tick();
         runDiskTasks();
+    }
+
+    /// Starts with large segments and a first batch, while the next segment is missing.
+    private void restartWithSegmentsOf(int bytes) throws IOException {
+        log.close();
+        log = new SegmentedLog(disk, new LogConfig(bytes, 0, MIB), IDENTITY);
+        log.open();
+        writer = new LogWriter(log, diskTasks::add, loop, failures::add);
+        writer.start(log.prepare(), this);
+        appendOneByOne(2, 2);
+    }
+
+    private void appendOneByOne(long from, long to) {
+        for (long index = from; index <= to; index++) {
+            writer.submit(entries(index, index), List.of());
+            runDiskTasks();
+        }
+    }
+
+    private long preparedSlices() throws IOException {
+        return Files.size(folder.resolve("spare")) / MIB;
+    }
+
+    @Test
+    void nextSegmentGrowsWithTheLogAndIsCompletedWhenTheLogIsIdle() throws IOException {
+        restartWithSegmentsOf(20 * MIB);
+        long before = preparedSlices();
+        appendOneByOne(3, 140);
+        assertEquals(before + 2, preparedSlices());
+
+        loop.nanos += RETRY.toNanos();
+        tick();
+        runDiskTasks();
+        assertEquals(20, preparedSlices());
+    }
+
+    @Test
+    void nextSegmentIsCompletedAtOnceIfTheCurrentOneHasLittleRoom() throws IOException {
+        restartWithSegmentsOf(8 * MIB);
+        assertEquals(8, preparedSlices());
     }
 
     /// Installing a snapshot restarts the log and then compacts it. The compaction must not reach
