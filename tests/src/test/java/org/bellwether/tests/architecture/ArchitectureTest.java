@@ -215,7 +215,8 @@ class ArchitectureTest {
                             SLF4J,
                             "io.avaje.."),
             module("frontend.json").outside(JDK, "io.avaje.."),
-            module("frontend.tls").uses("checks").uses("text", "frontend.security", "api")
+            module("frontend.tls").uses("checks", "frontend.connections")
+                    .uses("text", "frontend.security", "api")
                     .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
             module("frontend").uses("request")
                     .uses("frontend.connections", "frontend.security", "frontend.tls", "api")

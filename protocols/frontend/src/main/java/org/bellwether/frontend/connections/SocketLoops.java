@@ -5,10 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /// The loops that serve the sockets of clients. On a machine with cores to spare, these are further
@@ -21,14 +18,13 @@ public final class SocketLoops {
     /// The node's loop cannot keep more of them busy.
     private static final int USEFUL_MAX = 4;
     /// After this time, the node's loop looks at its own sockets and timers.
-    private static final long TURN_NANOS = 2_000_000;
+    private static final Duration TURN = Duration.ofMillis(2);
 
     private final EventLoop node;
     private final EventLoopGroup acceptor;
     private final EventLoopGroup sockets;
     /// Each socket has a few events here at most: see [ClientSocket].
-    private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final PacedExecutor events;
 
     /// @param acceptor a further loop of the same kind
     /// @param sockets  further loops of the same kind, or the node's loop itself
@@ -36,6 +32,7 @@ public final class SocketLoops {
         this.acceptor = acceptor;
         this.node = node;
         this.sockets = sockets;
+        this.events = new PacedExecutor(node, TURN);
     }
 
     /// Returns the number of further loops for this machine.
@@ -71,29 +68,7 @@ public final class SocketLoops {
             channel.pipeline().addLast(connection.get());
         } else {
             channel.pipeline().addLast(parser.get(),
-                    new SocketRelay(ClientSocket.relayed(channel, node, this::run), connection));
-        }
-    }
-
-    /// Runs an event on the node's loop, after all earlier ones.
-    private void run(Runnable event) {
-        events.add(event);
-        if (!isScheduled.get() && isScheduled.compareAndSet(false, true))
-            node.execute(this::runTurn);
-    }
-
-    /// Netty runs tasks for as long as there are any, before it looks at a socket. So the next turn
-    /// begins by a timer, or busy clients would keep the loop from its peers.
-    private void runTurn() {
-        if (events.isEmpty()) {
-            isScheduled.set(false);
-            if (events.isEmpty() || !isScheduled.compareAndSet(false, true)) return;
-        }
-        var _ = node.schedule(this::runTurn, 0, TimeUnit.NANOSECONDS);
-        long began = System.nanoTime();
-        for (var event = events.poll(); event != null; event = events.poll()) {
-            event.run();
-            if (System.nanoTime() - began > TURN_NANOS) return;
+                    new SocketRelay(ClientSocket.relayed(channel, node, events), connection));
         }
     }
 }

@@ -1,6 +1,7 @@
 package org.bellwether.frontend.tls;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +58,7 @@ public final class TlsDetector extends ByteToMessageDecoder {
     public static boolean isPlain(Channel channel) {
         var pipeline = channel.pipeline();
         // In the order in which they replace each other, because another thread may do that meanwhile.
-        return pipeline.get(TlsDetector.class) == null && pipeline.get(SniHandler.class) == null
+        return pipeline.get(TlsDetector.class) == null && pipeline.get(HandshakePacer.class) == null
                 && pipeline.get(SslHandler.class) == null;
     }
 
@@ -97,9 +99,15 @@ public final class TlsDetector extends ByteToMessageDecoder {
             @Nullable TlsContexts current) {
         var alloc = context.alloc();
         if (profile == null) return current == null ? null : current.accept().newHandler(alloc);
+        if (current == null && tls.files() == null) return null;
+        return new HandshakePacer(() -> clientHandler(alloc, profile));
+    }
+
+    private ChannelHandler clientHandler(ByteBufAllocator alloc, TlsProfile profile) {
+        var current = tls.current();
         var files = tls.files();
         if (current == null)
-            return files == null ? null : files.identity().context(profile).newHandler(alloc);
+            return Objects.requireNonNull(files).identity().context(profile).newHandler(alloc);
         if (files == null) return current.clients().context(profile).newHandler(alloc);
         return new SniHandler(name -> (ClientTls.SERVER_NAME.equals(name)
                 ? current.clients()

@@ -1,0 +1,86 @@
+package org.bellwether.frontend.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Supplier;
+import org.bellwether.frontend.connections.PacedExecutor;
+
+/// Holds the input of a client's TLS handshake until the loop has time for it, and removes itself
+/// after the handshake.
+///
+/// A handshake takes from half a millisecond to several, so thousands in one turn would stall the
+/// other clients and cause an election. Accepting slowly does not prevent that, because clients can
+/// send their messages at any time after they have connected.
+final class HandshakePacer extends ChannelInboundHandlerAdapter {
+    /// More than the read buffers of a handshake. More input is passed on at once, to the handlers
+    /// that limit the memory of a connection.
+    private static final int HELD_BYTES_MAX = 40 * 1024;
+
+    private final Supplier<ChannelHandler> tlsHandler;
+    /// Buffers, and the events for the end of the input.
+    private final Queue<Object> held = new ArrayDeque<>();
+    private int heldBytes;
+    private boolean isQueued;
+    private boolean hasBegun;
+
+    /// @param tlsHandler called when the handshake begins, which also starts its timeout
+    HandshakePacer(Supplier<ChannelHandler> tlsHandler) {
+        this.tlsHandler = tlsHandler;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+        heldBytes += ((ByteBuf) bytes).capacity();
+        hold(context, bytes);
+        if (heldBytes > HELD_BYTES_MAX) passOn(context);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        hold(context, event);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        held.forEach(ReferenceCountUtil::release);
+        held.clear();
+        context.fireChannelInactive();
+    }
+
+    private void hold(ChannelHandlerContext context, Object input) {
+        held.add(input);
+        if (isQueued) return;
+        isQueued = true;
+        var channel = context.channel();
+        PacedExecutor.ofHandshakes(channel.parent(), channel.eventLoop()).execute(() -> {
+            isQueued = false;
+            try {
+                if (!held.isEmpty()) passOn(context);
+            } catch (RuntimeException broken) {
+                context.fireExceptionCaught(broken);
+            }
+        });
+    }
+
+    private void passOn(ChannelHandlerContext context) {
+        var pipeline = context.pipeline();
+        if (!hasBegun) pipeline.addAfter(context.name(), null, tlsHandler.get());
+        hasBegun = true;
+        heldBytes = 0;
+        for (var input = held.poll(); input != null; input = held.poll()) {
+            if (input instanceof ByteBuf)
+                context.fireChannelRead(input).fireChannelReadComplete();
+            else
+                context.fireUserEventTriggered(input);
+        }
+        var tls = pipeline.get(SslHandler.class);
+        if (tls != null && tls.handshakeFuture().isDone() && !context.isRemoved())
+            pipeline.remove(this);
+    }
+}
