@@ -2,7 +2,6 @@ package org.bellwether.redis.zset;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.bellwether.api.KeyUse;
 import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.command.Invocation;
@@ -29,10 +28,15 @@ public final class Addition {
 
     /// With `INCR`, `ZADD` shows the score. Its options stand before the first score.
     static KeyUse keyUse(Arguments arguments, KeyUse flagged) {
-        boolean increments = IntStream.range(2, arguments.count())
-                .takeWhile(at -> OPTIONS.stream().anyMatch(option -> arguments.is(at, option)))
-                .anyMatch(at -> arguments.is(at, "incr"));
-        return increments ? KeyUse.updating(flagged.written()) : flagged;
+        for (int at = 2; at < arguments.count() && isOption(arguments, at); at++)
+            if (arguments.is(at, "incr")) return KeyUse.updating(flagged.written());
+        return flagged;
+    }
+
+    private static boolean isOption(Arguments arguments, int index) {
+        for (var option : OPTIONS)
+            if (arguments.is(index, option)) return true;
+        return false;
     }
 
     /// @param increments whether the command is `ZINCRBY`, which takes the same options
