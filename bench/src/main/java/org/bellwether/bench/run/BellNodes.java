@@ -123,15 +123,20 @@ final class BellNodes {
 
     /// Starts a node, and returns when it has answered a linearizable read.
     Process start(int node, List<String> how) {
-        var program = launcher.start(prefix.apply(node), bell, "serve", how, "--dir", dirOf(node),
-                "--memory-limit", memoryLimit, "--http", at(http + node), "--resp",
-                at(resp + node),
-                "--peer", at(peer + node), "--advertise-peer", at(advertisedPeer + node));
+        var program = launch(node, how);
         BenchCluster.await("a node", START_MAX, () -> {
             if (!program.process().isAlive()) throw new IllegalStateException(program.output());
             return RedisLine.answers(resp + node, login, "EXISTS", "absent").equals(":0");
         });
         return program.process();
+    }
+
+    /// Starts a node, and returns at once.
+    Launcher.Program launch(int node, List<String> how) {
+        return launcher.start(prefix.apply(node), bell, "serve", how, "--dir", dirOf(node),
+                "--memory-limit", memoryLimit, "--http", at(http + node), "--resp",
+                at(resp + node),
+                "--peer", at(peer + node), "--advertise-peer", at(advertisedPeer + node));
     }
 
     /// Stops a node, and returns the time from its next start until it serves.
