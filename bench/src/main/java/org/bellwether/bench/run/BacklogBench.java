@@ -150,7 +150,7 @@ final class BacklogBench {
         nodes.addPrefix(node -> node == REPLACED_NODE ? List.of("env", token) : List.of());
         var program = nodes.launch(REPLACED_NODE, List.of("--join", firstNode()));
         processes.set(REPLACED_NODE, program.process());
-        BenchCluster.await("the new node", TASK_MAX, () -> {
+        Polling.await("the new node", TASK_MAX, () -> {
             LockSupport.parkNanos(POLL.toNanos());
             if (!program.process().isAlive()) throw new IllegalStateException(program.output());
             return isReady(servers, nodes.httpPort() + REPLACED_NODE);

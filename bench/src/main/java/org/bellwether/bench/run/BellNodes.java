@@ -54,7 +54,7 @@ final class BellNodes {
         var routes = IntStream.range(0, 3).mapToObj(i -> advertisedPeer + i + ":" + (peer + i));
         var proxy = launcher.start(Peers.java(), DelayProxy.class.getName(), time.toMillis(),
                 routes.toList());
-        BenchCluster.await("the proxy", START_MAX, () -> proxy.output().contains("ready"));
+        Polling.await("the proxy", START_MAX, () -> proxy.output().contains("ready"));
     }
 
     /// Puts words before the command of each node that starts later, such as those of `env`.
@@ -97,7 +97,7 @@ final class BellNodes {
             how.addAll(options.apply(node));
             processes.add(start(node, how));
         }
-        BenchCluster.await("three voters", START_MAX,
+        Polling.await("three voters", START_MAX,
                 () -> status().split("\"voter\": ?true", -1).length == 4);
         expectedTerm = term();
         return new ServerGroup(name, port, List.copyOf(processes), true);
@@ -124,7 +124,7 @@ final class BellNodes {
     /// Starts a node, and returns when it has answered a linearizable read.
     Process start(int node, List<String> how) {
         var program = launch(node, how);
-        BenchCluster.await("a node", START_MAX, () -> {
+        Polling.await("a node", START_MAX, () -> {
             if (!program.process().isAlive()) throw new IllegalStateException(program.output());
             return RedisLine.answers(resp + node, login, "EXISTS", "absent").equals(":0");
         });

@@ -48,7 +48,7 @@ final class FailoverBench {
         double millis = outageMillis(servers, "-STOP", leadership);
         signalLeader(servers, "-CONT");
         // After a linearizable read, the node knows that it has lost the leadership.
-        BenchCluster.await("the old leader", Duration.ofMinutes(1), () -> RedisLine
+        Polling.await("the old leader", Duration.ofMinutes(1), () -> RedisLine
                 .answers(servers.port(), servers.login(), "EXISTS", "absent").equals(":0"));
         return millis;
     }
@@ -56,7 +56,7 @@ final class FailoverBench {
     private double outageMillis(ServerGroup servers, String signal, Duration leadership) {
         try (var load = new WriteLoad(servers)) {
             load.awaitNewWrites();
-            BenchCluster.pause(leadership);
+            Polling.pause(leadership);
             long began = System.nanoTime();
             signalLeader(servers, signal);
             load.awaitNewWrites();

@@ -14,10 +14,10 @@ final class IdleBench {
         var ours = new BellNodes(launcher, options.home(), BellNodes.DEPLOYED_MEMORY_LIMIT)
                 .startDeployed("Bellwether");
         var redis = new Peers(launcher).deployedRedis("Redis", "redis-server", "always");
-        BenchCluster.pause(SETTLE);
+        Polling.pause(SETTLE);
         var oursBefore = ours.processorTime();
         var redisBefore = redis.processorTime();
-        BenchCluster.pause(TIME);
+        Polling.pause(TIME);
         page.put("idle", percentPerServer(ours, oursBefore));
         page.put("redisidle", percentPerServer(redis, redisBefore));
     }

@@ -21,7 +21,7 @@ final class ImportBench {
         var replica = peers.loneRedis("the replica");
         double ofReplica = secondsOf(() -> {
             RedisLine.answers(replica.port(), "REPLICAOF", "127.0.0.1", "" + source.port());
-            BenchCluster.await("the replica", COPY_MAX, () -> RedisLine
+            Polling.await("the replica", COPY_MAX, () -> RedisLine
                     .answers(replica.port(), "INFO", "replication")
                     .contains("master_link_status:up"));
         });
@@ -53,7 +53,7 @@ final class ImportBench {
     }
 
     private static void awaitOutput(Launcher.Program program, String text) {
-        BenchCluster.await(text, COPY_MAX, () -> {
+        Polling.await(text, COPY_MAX, () -> {
             boolean hasEnded = !program.process().isAlive();
             if (program.output().contains(text)) return true;
             if (hasEnded) throw new IllegalStateException(program.output());

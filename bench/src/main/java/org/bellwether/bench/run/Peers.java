@@ -81,7 +81,7 @@ final class Peers {
             launcher.start("redis-server", config, "--sentinel", "--port", port + i, "--bind",
                     HOST);
         }
-        BenchCluster.await("the Sentinels", START_MAX,
+        Polling.await("the Sentinels", START_MAX,
                 () -> RedisLine.answers(port, "INFO").contains("slaves=2,sentinels=3"));
         return servers;
     }
@@ -91,7 +91,7 @@ final class Peers {
         int port = launcher.newPorts();
         var server = launcher.start("redis-server", "--save", "", "--repl-diskless-sync-delay", "0",
                 "--port", port, "--bind", HOST, "--dir", launcher.newFolder());
-        BenchCluster.await(name, START_MAX, () -> RedisLine.answers(port, "PING").startsWith("+"));
+        Polling.await(name, START_MAX, () -> RedisLine.answers(port, "PING").startsWith("+"));
         return new ServerGroup(name, port, List.of(server.process()), false);
     }
 
@@ -106,10 +106,10 @@ final class Peers {
             var first = i == 0
                     ? new String[]{"PING"}
                     : new String[]{"SLAVEOF", HOST, Integer.toString(port)};
-            BenchCluster.await(name, START_MAX,
+            Polling.await(name, START_MAX,
                     () -> RedisLine.answers(own, login, first).startsWith("+"));
         }
-        BenchCluster.await("the replicas of " + name, START_MAX,
+        Polling.await("the replicas of " + name, START_MAX,
                 () -> IntStream.of(port + 1, port + 2).allMatch(each -> RedisLine
                         .answers(each, login, "INFO", "replication")
                         .contains("master_link_status:up")));
@@ -140,7 +140,7 @@ final class Peers {
                         "--initial-cluster", cluster))
                 .toList();
         int leader = leaderAmong(name, nodes, "became leader");
-        BenchCluster.await(name, START_MAX,
+        Polling.await(name, START_MAX,
                 () -> nodes.get(leader).output().contains("ready to serve client requests"));
         return new ServerGroup(name, client + leader, leaderFirst(nodes, leader), false);
     }
@@ -151,7 +151,7 @@ final class Peers {
 
     private static int leaderAmong(String name, List<Launcher.Program> nodes, String logLine) {
         Predicate<Launcher.Program> leads = node -> node.output().contains(logLine);
-        BenchCluster.await("a leader of " + name, START_MAX, () -> nodes.stream().anyMatch(leads));
+        Polling.await("a leader of " + name, START_MAX, () -> nodes.stream().anyMatch(leads));
         return nodes.indexOf(nodes.stream().filter(leads).findFirst().orElseThrow());
     }
 

@@ -45,7 +45,7 @@ final class PostgresServers implements AutoCloseable {
         launcher.run(asUser, "pg_basebackup", login(port), "-D", data, "--write-recovery-conf",
                 "--checkpoint=fast");
         var standby = start(data, port + 1, List.of());
-        BenchCluster.await("the standby", START_MAX, () -> launcher
+        Polling.await("the standby", START_MAX, () -> launcher
                 .run("psql", login(port), "-XAtc", "SELECT sync_state FROM pg_stat_replication")
                 .strip().equals("sync"));
         return group(name, port, primary, standby);
@@ -61,7 +61,7 @@ final class PostgresServers implements AutoCloseable {
     private Process start(Path data, int port, List<String> settings) {
         var server = launcher.start(asUser, "postgres", "-D", data, "-p", port, SETTINGS, settings);
         started.add(server.process());
-        BenchCluster.await("PostgreSQL", START_MAX, () -> {
+        Polling.await("PostgreSQL", START_MAX, () -> {
             if (!server.process().isAlive()) throw new IllegalStateException(server.output());
             return server.output().contains("ready to accept");
         });

@@ -126,7 +126,7 @@ final class SlowDiskBench {
                 : List.of("-e", "inject=fsync,fdatasync:delay_enter=" + delay.toMillis() + "ms");
         var tracer = launcher.start("strace", "-f", "-p", server.pid(), "-o", "/dev/null", "-e",
                 "trace=fsync,fdatasync", injection);
-        BenchCluster.await("strace", ATTACH_MAX, () -> {
+        Polling.await("strace", ATTACH_MAX, () -> {
             if (!tracer.process().isAlive()) throw new IllegalStateException(tracer.output());
             return tracer.output().contains("attached");
         });

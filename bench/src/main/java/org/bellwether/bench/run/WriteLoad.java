@@ -34,10 +34,10 @@ final class WriteLoad implements AutoCloseable {
                     long sent = System.nanoTime();
                     line.call(List.of("SET", RedisLoads.key(client), RedisLoads.VALUE));
                     lastSent.set(sent);
-                    BenchCluster.pause(BETWEEN_WRITES);
+                    Polling.pause(BETWEEN_WRITES);
                 }
             } catch (IOException | IllegalStateException failed) {
-                BenchCluster.pause(BETWEEN_WRITES);
+                Polling.pause(BETWEEN_WRITES);
             }
         }
     }
@@ -45,7 +45,7 @@ final class WriteLoad implements AutoCloseable {
     /// Waits until every client has the acknowledgement of a write that it sent after this call.
     void awaitNewWrites() {
         long now = System.nanoTime();
-        BenchCluster.await("a write of each client", OUTAGE_MAX,
+        Polling.await("a write of each client", OUTAGE_MAX,
                 () -> sentNanos.stream().allMatch(sent -> sent.get() - now > 0));
     }
 

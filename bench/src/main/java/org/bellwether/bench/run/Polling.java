@@ -5,10 +5,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Waits for servers, which announce nothing to the benchmark.
-final class BenchCluster {
+final class Polling {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
-    private BenchCluster() {}
+    private Polling() {}
 
     static void await(String what, Duration timeout, BooleanSupplier condition) {
         long deadline = System.nanoTime() + timeout.toNanos();
