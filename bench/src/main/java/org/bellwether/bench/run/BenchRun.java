@@ -67,6 +67,7 @@ public final class BenchRun {
             ResultPage page) throws IOException {
         switch (part) {
             case REDIS -> new RedisComparison(options, launcher).measure(page);
+            case STEADY -> new SteadyBench(options.steady()).measure(options, launcher, page);
             case POSTGRES -> PostgresComparison.measure(options, launcher, page);
             case WARMUP -> WarmUpBench.measure(options, launcher, page);
             case WATCH -> WatchBench.measure(options, launcher, page);

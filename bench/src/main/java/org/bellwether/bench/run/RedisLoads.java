@@ -17,7 +17,7 @@ final class RedisLoads {
     private static final int WRITERS = 10;
     private static final int FILLED_TOGETHER = 200;
     private static final int FILLED_IN_FLIGHT = 10;
-    private static final String LIMITER = "local count = redis.call('INCR', KEYS[1])"
+    static final String LIMITER = "local count = redis.call('INCR', KEYS[1])"
             + " if count == 1 then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end return count";
 
     /// How a single command is sent.

@@ -20,14 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// @param loads   those of `--compare`; empty in any other run
 /// @param setting the name and value of a cluster setting for this checkout; empty for none
 /// @param turn    for how long one system gets one load
+/// @param steady  for how long one system gets the fixed rate
 /// @param keys    in the parts with much data
 /// @param dir     for the data of all servers, on the disk to be measured
 /// @param out     gets the page and the charts
 record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<String> loads,
-        List<String> setting, String memoryLimit, int rounds, Duration turn,
+        List<String> setting, String memoryLimit, int rounds, Duration turn, Duration steady,
         int keys, Path dir, Path out) {
     static final String USAGE = """
             bench/run [--only PART,...] [--rounds 5] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
+                      [--steady-seconds 600]
 
             Builds this checkout and measures it beside the peers on the PATH, in about an hour. The parts are
             %s.
@@ -50,7 +52,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             .formatted(Part.names(List.of(Part.values())), CommitComparison.USUAL_LOADS);
 
     enum Part {
-        REDIS, WARMUP, CONNECT, IDLE, FAILOVER, SLOWDISK, START, DISTANCE, POSTGRES, RATIS, HTTP, GRPC, WATCH, SIZE, IMPORT, BACKLOG;
+        REDIS, STEADY, WARMUP, CONNECT, IDLE, FAILOVER, SLOWDISK, START, DISTANCE, POSTGRES, RATIS, HTTP, GRPC, WATCH, SIZE, IMPORT, BACKLOG;
 
         /// Returns the value of `--only` for these parts.
         static String names(List<Part> parts) {
@@ -72,7 +74,9 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
     /// @throws IllegalArgumentException with a message for the user
     static RunOptions parse(Path home, List<String> arguments) throws IOException {
         boolean compares = arguments.contains("--compare");
-        var ofThisMode = compares ? "compare|loads|setting|memory-limit" : "only|out";
+        var ofThisMode = compares
+                ? "compare|loads|setting|memory-limit"
+                : "only|out|steady-seconds";
         var given = new HashMap<String, String>();
         for (int i = 0; i < arguments.size(); i += 2) {
             var name = arguments.get(i);
@@ -94,6 +98,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
                 given.getOrDefault("--memory-limit", BellNodes.DEPLOYED_MEMORY_LIMIT),
                 number(given, "--rounds", compares ? 6 : 5),
                 Duration.ofSeconds(number(given, "--seconds", 2)),
+                Duration.ofSeconds(number(given, "--steady-seconds", 600)),
                 number(given, "--keys", compares ? RedisLoads.KEYS : 10_000_000),
                 folder(given, "--dir", home.resolve("data/bench")),
                 folder(given, "--out", home.resolve(only == null ? "bench" : "bench/target")));
