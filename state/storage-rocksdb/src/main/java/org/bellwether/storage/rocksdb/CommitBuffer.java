@@ -105,6 +105,11 @@ final class CommitBuffer {
         return rows.order().size();
     }
 
+    /// Like [#size], with the rows that came and went.
+    int changedRows() {
+        return rows.size();
+    }
+
     /// Returns how many more rows the tables have after these commits.
     long growth() {
         return growth;

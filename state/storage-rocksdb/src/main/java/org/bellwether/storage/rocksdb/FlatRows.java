@@ -64,6 +64,10 @@ final class FlatRows {
         places.warmAhead(changes, next);
     }
 
+    int size() {
+        return places.size();
+    }
+
     boolean contains(Bytes key) {
         return places.find(key) >= 0;
     }

@@ -24,7 +24,8 @@ record NewKeyRun(int from, int end) {
     /// Returns the run that has at least three quarters of the rows, or [#NONE].
     static NewKeyRun find(CommitBuffer commits, RocksDB db) {
         int size = commits.size();
-        int least = size - size / 4;
+        // Short-lived rows count, because the few rows that outlive them are not worth a file.
+        int least = commits.changedRows() - commits.changedRows() / 4;
         if (size == 0 || commits.growth() < least) return NONE;
         var middle = Rows.key(commits.keyAt(size / 2));
         if (isSpannedByCompactedFile(middle, db)) return NONE;

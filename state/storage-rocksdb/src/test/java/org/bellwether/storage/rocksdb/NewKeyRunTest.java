@@ -99,6 +99,22 @@ class NewKeyRunTest {
     }
 
     @Test
+    void fewSurvivorsOfManyShortLivedRowsGetNoFile() {
+        try (var storage = RocksStorage.open(dir, RocksConfig.DEFAULT)) {
+            var jobs = IntStream.range(0, ROWS).mapToObj(number -> TestCommits.change(
+                    Bytes.utf8("job" + number), new Versioned(Bytes.wrap(new byte[500]),
+                            Revision.NONE, Revision.NONE, 1, Versioned.NEVER)))
+                    .toList();
+            var finished = jobs.stream().skip(10).map(job -> TestCommits.change(job.key(), null));
+            TestCommits.commit(storage, jobs, 1, new Revision(1));
+            TestCommits.commit(storage, finished.toList(), 2, new Revision(2));
+            storage.database().freezeAll();
+            storage.database().drain();
+            assertEquals(0, storage.database().db().getLiveFilesMetaData().size());
+        }
+    }
+
+    @Test
     void scatteredAndReplacedKeysStayInTheMemtable() {
         try (var storage = RocksStorage.open(dir, RocksConfig.DEFAULT)) {
             commit(storage, IntStream.of(ROWS / 3, 2 * ROWS / 3));
