@@ -100,7 +100,8 @@ public interface LogStore extends AutoCloseable {
 
         /// Whether [LogStore#prepare] has more to do, and should be called again soon.
         public boolean isPreparing() {
-            return level == Level.PREPARING || level == Level.FULL_PREPARING;
+            return level == Level.PREPARING || level == Level.LOW_PREPARING
+                    || level == Level.FULL_PREPARING;
         }
 
         public enum Level {
@@ -110,6 +111,8 @@ public interface LogStore extends AutoCloseable {
             LOW,
             /// Entries can be written, and the next segment is being prepared.
             PREPARING,
+            /// Like LOW, while the next segment is being prepared.
+            LOW_PREPARING,
             /// The disk is full. Only `bytesLeft` may be written: it is reserved for entries that
             /// free space, and for memberships. Call [LogStore#prepare] again from time to time,
             /// because space may return.

@@ -62,11 +62,9 @@ final class SpareSegment {
             if (missing > 0 && left < config.freeFloorBytes() / 2) return Level.FULL;
             if (!isReady())
                 fill(spare, Math.min(config.segmentBytes(), filled + config.prepareSliceBytes()));
-            if (isReady()) {
-                boolean low = left < LOW_FLOORS * config.freeFloorBytes();
-                return full ? Level.FULL : low ? Level.LOW : Level.READY;
-            }
-            return full ? Level.FULL_PREPARING : Level.PREPARING;
+            boolean low = left < LOW_FLOORS * config.freeFloorBytes();
+            if (isReady()) return full ? Level.FULL : low ? Level.LOW : Level.READY;
+            return full ? Level.FULL_PREPARING : low ? Level.LOW_PREPARING : Level.PREPARING;
         } catch (DiskFullException full) {
             return Level.FULL;
         }

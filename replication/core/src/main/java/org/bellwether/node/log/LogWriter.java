@@ -326,7 +326,7 @@ public final class LogWriter {
 
     /// Whether the disk is full or nearly full, so that the log should be as short as possible.
     public boolean isNearlyFull() {
-        return space.isFull() || space.level() == Level.LOW;
+        return space.isFull() || space.level() == Level.LOW || space.level() == Level.LOW_PREPARING;
     }
 
     /// Whether records of this size can certainly be written, and after them the entry that begins a term.

@@ -124,9 +124,9 @@ class LogWriterTest implements LogWriter.Owner {
     }
 
     /// Starts with large segments and a first batch, while the next segment is missing.
-    private void restartWithSegmentsOf(int bytes) throws IOException {
+    private void restartWith(LogConfig config) throws IOException {
         log.close();
-        log = new SegmentedLog(disk, new LogConfig(bytes, 0, MIB), IDENTITY);
+        log = new SegmentedLog(disk, config, IDENTITY);
         log.open();
         writer = new LogWriter(log, diskTasks::add, loop, failures::add);
         writer.start(log.prepare(), this);
@@ -146,7 +146,7 @@ class LogWriterTest implements LogWriter.Owner {
 
     @Test
     void nextSegmentGrowsWithTheLogAndIsCompletedWhenTheLogIsIdle() throws IOException {
-        restartWithSegmentsOf(20 * MIB);
+        restartWith(new LogConfig(20 * MIB, 0, MIB));
         long before = preparedSlices();
         appendOneByOne(3, 140);
         assertEquals(before + 2, preparedSlices());
@@ -159,8 +159,15 @@ class LogWriterTest implements LogWriter.Owner {
 
     @Test
     void nextSegmentIsCompletedAtOnceIfTheCurrentOneHasLittleRoom() throws IOException {
-        restartWithSegmentsOf(8 * MIB);
+        restartWith(new LogConfig(8 * MIB, 0, MIB));
         assertEquals(8, preparedSlices());
+    }
+
+    @Test
+    void nearlyFullDiskIsReportedAndGetsItsNextSegmentAtOnce() throws IOException {
+        restartWith(new LogConfig(20 * MIB, disk.usableBytes() / 2, MIB));
+        assertTrue(writer.isNearlyFull());
+        assertEquals(20, preparedSlices());
     }
 
     /// Installing a snapshot restarts the log and then compacts it. The compaction must not reach
