@@ -31,7 +31,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             bench/run [--only PART,...] [--rounds 5] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
                       [--steady-seconds 600]
 
-            Builds this checkout and measures it beside the peers on the PATH, in about an hour. The parts are
+            Builds this checkout and measures it beside the peers on the PATH, in about 90 minutes. The parts are
             %s.
             Each part replaces its own sections of RESULTS.md and keeps the others. A whole run writes to bench,
             and one with --only to bench/target. To continue a run, use --only with --out bench.
