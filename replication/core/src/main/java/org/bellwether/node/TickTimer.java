@@ -38,6 +38,7 @@ final class TickTimer {
     void start(Runnable onTick, LongConsumer onSlept) {
         tick = onTick;
         countSlept = onSlept;
+        lastTickNanos = loop.nanoTime();
         scheduleIn(1);
     }
 
@@ -46,10 +47,10 @@ final class TickTimer {
         listeners.add(listener);
     }
 
-    /// Sets the timer to this many ticks from now.
+    /// Sets the timer to this many ticks after the start of the running one. So a tick that blocks
+    /// the loop makes the next one late, which the listeners see.
     void scheduleIn(int ticks) {
-        lastTickNanos = loop.nanoTime();
-        schedule(ticks, lastTickNanos);
+        schedule(ticks, loop.nanoTime());
     }
 
     private void schedule(int ticks, long nowNanos) {
@@ -63,7 +64,8 @@ final class TickTimer {
 
     private void fire(long dueNanos) {
         countUntil(dueNanos);
-        long lateNanos = Math.max(0, loop.nanoTime() - dueNanos);
+        lastTickNanos = loop.nanoTime();
+        long lateNanos = Math.max(0, lastTickNanos - dueNanos);
         // Sleep would hide the pauses of a starved node.
         wasBusy |= lateNanos >= tickNanos;
         tick.run();
