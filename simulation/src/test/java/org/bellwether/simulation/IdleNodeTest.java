@@ -7,14 +7,21 @@ import static org.bellwether.simulation.World.MILLI;
 import static org.bellwether.simulation.World.SECOND;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
+import org.bellwether.api.Consistency;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.raft.Message;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +38,25 @@ class IdleNodeTest {
             cluster.expect("few ticks, and not " + ticks, ticks < 30 && !outcome.isDone());
             cluster.await("the pop times out", outcome::isDone);
         })));
+    }
+
+    @Test
+    void aWorkerThatWaitsAtAProtectedQueueLetsItsNodeSleep() {
+        play(scenario(cluster -> {
+            cluster.pass(2 * SECOND);
+            int leader = cluster.awaitLeader();
+            cluster.write(leader, new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, "jobs")));
+            var outcome = new CompletableFuture<Outcome>();
+            cluster.node(leader).onLoop(node -> {
+                var delivery = Objects.requireNonNull(node.redelivery().newRecipient().begin());
+                var call = delivery.keeping(RedisCommands.call("BRPOP", "jobs", "3"));
+                node.store().await(new WaitingCall(0, call), Consistency.LINEARIZABLE,
+                        outcome::complete);
+            });
+            int ticks = ticksPerSecond(cluster, leader);
+            cluster.expect("few ticks, and not " + ticks, ticks < 30 && !outcome.isDone());
+            cluster.await("the pop times out", outcome::isDone);
+        }));
     }
 
     @Test

@@ -244,7 +244,7 @@ public final class Redelivery implements PopTracker {
 
     /// Returns whether pops wait for a timer, or the cluster is about to stop.
     public boolean needsTicks() {
-        return !known.isEmpty() || kept.pops() > 0 || stops.endsQuorum();
+        return !sent.isEmpty() || !toConfirm.isEmpty() || kept.pops() > 0 || stops.endsQuorum();
     }
 
     public void onHeartbeat() {
