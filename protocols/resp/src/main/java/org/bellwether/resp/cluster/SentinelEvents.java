@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// ready to serve.
 public final class SentinelEvents {
     /// Replicas are checked less often than the leader, because a view of the cluster is expensive.
-    private static final int CHECKS_PER_REPLICA_CHECK = 10;
+    private static final long REPLICA_CHECK_NANOS = 100_000_000;
 
     private final RespPortState server;
     /// Whether each replica was online at the last check.
     private final Map<NodeId, Boolean> replicas = new LinkedHashMap<>();
     private @Nullable Address master;
-    private int checks;
+    private long replicasCheckedNanos;
 
     public SentinelEvents(RespPortState server) {
         this.server = server;
@@ -44,9 +44,10 @@ public final class SentinelEvents {
             }
             // The replicas of the new leader are announced again; the old leader may be one of them.
             replicas.clear();
-        } else if (++checks % CHECKS_PER_REPLICA_CHECK != 0) {
+        } else if (System.nanoTime() - replicasCheckedNanos < REPLICA_CHECK_NANOS) {
             return;
         }
+        replicasCheckedNanos = System.nanoTime();
         checkReplicas(ReplicationView.asSeenBy(server), address, isNews);
     }
 
