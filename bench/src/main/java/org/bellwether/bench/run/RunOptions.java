@@ -36,7 +36,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             Each part replaces its own sections of RESULTS.md and keeps the others. A whole run writes to bench,
             and one with --only to bench/target. To continue a run, use --only with --out bench.
             --rounds and --seconds are for the main figures; the others get about half of each.
-            --keys is for the part size; import copies a fifth of them.
+            --keys is for the parts size and backlog; import copies a fifth of them.
             It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
             etcd, wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ.
 
