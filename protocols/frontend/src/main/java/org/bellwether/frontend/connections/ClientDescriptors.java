@@ -48,6 +48,12 @@ public final class ClientDescriptors {
         return (int) Math.min(Integer.MAX_VALUE, processMax - own(processMax));
     }
 
+    /// Returns how many sockets a port may accept before it counts or refuses them. Until then,
+    /// they may use the node's own descriptors.
+    int uncountedMax() {
+        return (int) own(processMax) / 8;
+    }
+
     /// Whether a port may open no more connections. Each port may have a few in any case, so that an operator reaches the node
     /// although the clients of another port use up the limit.
     boolean isUsedUp(int connectionsOfPort) {

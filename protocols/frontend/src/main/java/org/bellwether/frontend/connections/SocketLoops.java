@@ -19,6 +19,7 @@ public final class SocketLoops {
     private static final int USEFUL_MAX = 4;
     /// After this time, the node's loop looks at its own sockets and timers.
     private static final Duration TURN = Duration.ofMillis(2);
+    private static final Duration ACCEPT_WAIT_MAX = Duration.ofSeconds(1);
 
     private final EventLoop node;
     private final EventLoopGroup acceptor;
@@ -54,7 +55,8 @@ public final class SocketLoops {
 
     /// Returns a bootstrap that accepts on a thread of its own, and spreads the sockets over these loops.
     public ServerBootstrap newBootstrap() {
-        return new ServerBootstrap().group(acceptor, sockets).handler(new AcceptPacer(node));
+        return new ServerBootstrap().group(acceptor, sockets)
+                .handler(new AcceptPacer(node, sockets, ACCEPT_WAIT_MAX));
     }
 
     /// Adds the last handler of a new socket. It is created and called on the node's loop, where it

@@ -53,6 +53,12 @@ class ClientDescriptorsTest {
     }
 
     @Test
+    void lowLimitAllowsFewerUncountedSockets() {
+        assertEquals(16, new ClientDescriptors(256).uncountedMax());
+        assertEquals(128, new ClientDescriptors(65_536).uncountedMax());
+    }
+
+    @Test
     void allPortsTogetherLeaveDescriptorsToTheNode() {
         var descriptors = new ClientDescriptors(256);
         var http = new ClientPort<Idle>("HTTP clients", 100, 1);
