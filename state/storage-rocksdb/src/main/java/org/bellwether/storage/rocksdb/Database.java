@@ -366,14 +366,10 @@ final class Database {
         }
     }
 
-    /// Makes RocksDB rewrite the files in which a merge has kept deleted rows for a view, as soon as that is closed. It
-    /// looks for them when a snapshot is released, and only if there was a write after their last row.
-    void revisitKeptRows() throws RocksDBException {
+    /// Writes a row that changes nothing, so that all rows in files are older than a new snapshot.
+    void advanceSequence() throws RocksDBException {
         synchronized (draining) {
             db.put(writing, Rows.metadataKey(), Rows.metadata(writtenMetadata));
-        }
-        try (var snapshot = db.getSnapshot()) {
-            db.releaseSnapshot(snapshot);
         }
     }
 

@@ -50,6 +50,9 @@ final class SpaceReclaimer {
     private long shrunkWhenPostponed;
     private @Nullable Pass latest;
     private @Nullable DuePass due;
+    /// Whether files may hold deleted rows that a view needed during a pass, which sets this.
+    private volatile boolean mayHaveKeptRows;
+    private long revisitedNanos = System.nanoTime();
 
     /// A pass that waits until the log has synced its deletes, since RocksDB gets them no earlier.
     private record DuePass(CommitMetadata after, long sinceNanos, boolean merges,
@@ -72,6 +75,7 @@ final class SpaceReclaimer {
 
     /// Called regularly. Starts a pass if one is due, and returns whether it did.
     boolean poll(long now) {
+        if (mayHaveKeptRows && now - revisitedNanos >= PAUSE_NANOS) revisitKeptRows(now);
         if (due == null) plan(now);
         var next = due;
         if (next == null) return false;
@@ -83,6 +87,30 @@ final class SpaceReclaimer {
         latest = new Pass(next.merges, next.retries);
         latest.thread.start();
         return true;
+    }
+
+    /// Makes RocksDB rewrite the files in which a merge has kept deleted rows for a view. It looks
+    /// for them only when a snapshot is released, among files older than the last write,
+    /// and not while it rewrites one. So this is repeated until no view or merge is in the way.
+    private void revisitKeptRows(long now) {
+        revisitedNanos = now;
+        // Cleared before the check, so that a pass that ends meanwhile is not forgotten.
+        mayHaveKeptRows = false;
+        var db = database.db();
+        if (hasViewsOrMerges(db)) mayHaveKeptRows = true;
+        try (var snapshot = db.getSnapshot()) {
+            db.releaseSnapshot(snapshot);
+        }
+    }
+
+    private static boolean hasViewsOrMerges(RocksDB db) {
+        try {
+            return db.getLongProperty("rocksdb.num-snapshots") > 0
+                    || db.getLongProperty("rocksdb.compaction-pending") > 0
+                    || db.getLongProperty("rocksdb.num-running-compactions") > 0;
+        } catch (RocksDBException failed) {
+            throw RocksFailures.translate("cannot read the statistics of the tables", failed);
+        }
     }
 
     private void plan(long now) {
@@ -152,7 +180,8 @@ final class SpaceReclaimer {
                 database.flush();
                 if (retries) divertNewFiles(database.db());
                 if (merges) database.db().compactRange(null, null, null, options);
-                database.revisitKeptRows();
+                database.advanceSequence();
+                mayHaveKeptRows = true;
                 database.drain(); // Measures the space again.
             } catch (RocksDBException | StorageException later) {
                 // [DatabaseHealth] learns of the error from the flush, or from RocksDB's error counter.
