@@ -95,8 +95,6 @@ public final class Node {
         parts.transport().start(wiring.newReceiver(driver));
         wiring.cluster.follow(driver.raft().membership());
         new NodeTicker(parts, wiring, driver).start();
-        // Otherwise the node could answer writes, but be unready until its first heartbeat.
-        if (wiring.reads.probeFreshness()) driver.scheduleTurn();
         started.run();
     }
 

@@ -208,6 +208,15 @@ public class ScriptExecutionTest {
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
+    @Test
+    void scriptsWaitForTheFirstRulesOfANewCluster() throws Exception {
+        try (var cluster = new LocalCluster(folder, 1)) {
+            var store = new Command.SetScripts(ScriptRecord.NONE.next(Bytes.utf8("script")));
+            assertInstanceOf(Outcome.Applied.class,
+                    cluster.nodes().getFirst().store.write(store, TIMEOUT).join());
+        }
+    }
+
     /// Each change of the scripts is a membership with all of them.
     @Test
     void earlierVersionsOfTheScriptsTakeNoMemory_alsoAfterARestart() throws Exception {

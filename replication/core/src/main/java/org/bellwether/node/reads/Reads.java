@@ -12,6 +12,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
+import org.bellwether.machine.Machine;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.LocalState;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reads {
     private final Deadlines deadlines;
     private final Duration electionTimeout;
+    private final Machine machine;
     private final RowStorage storage;
     private final Loop loop;
     private final NodeContext context;
@@ -56,6 +58,7 @@ public final class Reads {
         var limits = settings.limits();
         this.deadlines = new Deadlines(loop, limits);
         this.electionTimeout = settings.cluster().electionTimeout();
+        this.machine = state.machine();
         this.storage = state.storage();
         this.loop = loop;
         this.context = context;
@@ -195,6 +198,9 @@ public final class Reads {
         var raft = context.raft();
         if (raft != null) afterWrite.entriesApplied(raft);
         watches.entriesApplied();
+        // Otherwise a new node could answer writes, but be unready until its next heartbeat.
+        if (freshAsOfNanos() == null && !machine.isNew() && probeFreshness())
+            context.scheduleTurn();
     }
 
     /// Asks Raft to confirm how fresh this node is, unless a confirmation is under way. Returns

@@ -107,7 +107,8 @@ final class LeaderWrites implements WriteRole {
     public void dispatch(Raft raft) {
         // A leader with suspect data is about to hand over to another node.
         if (!context.tablesAreTrusted()) return;
-        term.change(raft, stopScripts(inbox.takeChanges()));
+        // Until a new cluster has its rules, it would refuse scripts and users as too new.
+        if (!term.isUpgradeUrgent()) term.change(raft, stopScripts(inbox.takeChanges()));
         if (maker instanceof WriteExecutor executor && executor.state().isBusy()) {
             executor.proceed();
         } else if (!inbox.isEmpty() && raft.acceptsProposals()) {
