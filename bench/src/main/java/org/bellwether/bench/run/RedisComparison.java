@@ -18,7 +18,7 @@ final class RedisComparison {
     private final List<Load> pipelinedStrings = RedisLoads.strings(Clients.PIPELINED);
     private final List<Load> jobs = new ArrayList<>();
     private final List<Load> jobsOfOneClient = new ArrayList<>();
-    /// What applications usually do. These loads get most of the time.
+    /// The usual loads of applications, which get most of the time.
     private final List<Load> usual = new ArrayList<>();
     private final List<Load> rare = new ArrayList<>();
 

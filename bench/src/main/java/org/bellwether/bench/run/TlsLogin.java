@@ -10,7 +10,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// What a client needs for servers that require TLS and a password.
+/// The credentials of a client, for servers that require TLS and a password.
 ///
 /// @param ca  the certificate to trust, in PEM
 /// @param tls trusts that certificate
