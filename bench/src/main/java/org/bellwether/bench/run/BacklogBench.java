@@ -30,7 +30,8 @@ final class BacklogBench {
     private static final int STEADY_JOBS_PER_SECOND = 2_000;
     /// A node without data keeps some segments of its log.
     private static final long EMPTY_NODE_BYTES_MAX = 400_000_000;
-    private static final Duration RECLAIM_MAX = Duration.ofMinutes(3);
+    private static final Duration WARM_UP = Duration.ofMinutes(1);
+    private static final Duration RECLAIM_MAX = Duration.ofMinutes(5);
     private static final Duration TASK_MAX = Duration.ofMinutes(20);
     private static final Duration POLL = Duration.ofSeconds(2);
 
@@ -84,7 +85,8 @@ final class BacklogBench {
 
     /// @return the number of jobs in the backup
     private int fillAndDrain(BacklogClients clients, ServerGroup servers) throws IOException {
-        measureShortQueue("warm-up", clients);
+        for (long began = System.nanoTime(); since(began).compareTo(WARM_UP) < 0;)
+            measureShortQueue("warm-up", clients);
         var before = measureShortQueue("short queue", clients);
         var adding = inSteps("adding", options.keys() / 10 * 9, clients::add);
         var replacing = addDuring("replace a node", () -> replaceNode(servers), clients);
@@ -103,8 +105,8 @@ final class BacklogBench {
         var after = measureShortQueue("short queue", clients);
         clients.requireEmptyQueue();
 
-        addRates("adding", before.adding.plus(after.adding), adding);
-        addRates("draining", before.draining.plus(after.draining), draining);
+        addRates("adding", before.adding.orFaster(after.adding), adding);
+        addRates("draining", before.draining.orFaster(after.draining), draining);
         addRate("adding at a fixed rate, during the replacement", replacing, Double.NaN);
         addRate("adding at a fixed rate, during the backup", backingUp, Double.NaN);
         return backedUp;
@@ -177,7 +179,9 @@ final class BacklogBench {
         addSize("at the end of the drain", disk.bytes());
         long began = System.nanoTime();
         disk.awaitAtMost(EMPTY_NODE_BYTES_MAX, RECLAIM_MAX);
-        addSize(since(began).toSeconds() + " s later", disk.bytes());
+        long bytes = disk.bytes();
+        addSize(since(began).toSeconds() + " s later"
+                + (bytes > EMPTY_NODE_BYTES_MAX ? ", **not reclaimed**" : ""), bytes);
     }
 
     private void restore(ServerGroup servers, NodeCgroups cgroups, int jobs) {

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /// The producers and workers of one queue. An error reply ends the run, and so does a job that is
 /// lost, repeated or corrupt.
@@ -25,12 +25,16 @@ final class BacklogClients implements AutoCloseable {
     private final AtomicInteger added = new AtomicInteger();
     private final BitSet arrived = new BitSet();
 
-    /// @param longest the latency of the slowest batch
+    /// @param longest the latency of the slowest batch, from its planned time
     record Stage(long jobs, Duration time, Duration longest) {
         static final Stage NONE = new Stage(0, Duration.ZERO, Duration.ZERO);
 
         double jobsPerSecond() {
             return jobs * 1e9 / time.toNanos();
+        }
+
+        Stage orFaster(Stage other) {
+            return other.jobsPerSecond() > jobsPerSecond() ? other : this;
         }
 
         Stage plus(Stage other) {
@@ -41,6 +45,11 @@ final class BacklogClients implements AutoCloseable {
 
     private interface JobBatch {
         void exchange(RedisLine line) throws IOException;
+    }
+
+    private interface BatchSchedule {
+        /// Waits until the next batch is due, and returns that time. Empty after the last batch.
+        OptionalLong awaitNext();
     }
 
     /// @param nodes the connections are spread over this number of nodes, beginning with the leader
@@ -65,7 +74,7 @@ final class BacklogClients implements AutoCloseable {
         var stage = repeat(this::push, () -> {
             long due = dueNanos.addAndGet(1_000_000_000L * BATCH_JOBS / jobsPerSecond);
             LockSupport.parkNanos(due - System.nanoTime());
-            return !running.isDone();
+            return running.isDone() ? OptionalLong.empty() : OptionalLong.of(due);
         });
         running.join();
         return stage;
@@ -99,18 +108,21 @@ final class BacklogClients implements AutoCloseable {
         arrived.set(job);
     }
 
-    private static BooleanSupplier countDown(int jobs) {
+    private static BatchSchedule countDown(int jobs) {
         var left = new AtomicInteger(jobs);
-        return () -> left.getAndAdd(-BATCH_JOBS) > 0;
+        return () -> left.getAndAdd(-BATCH_JOBS) > 0
+                ? OptionalLong.of(System.nanoTime())
+                : OptionalLong.empty();
     }
 
-    private Stage repeat(JobBatch batch, BooleanSupplier continues) {
+    private Stage repeat(JobBatch batch, BatchSchedule schedule) {
         long began = System.nanoTime();
         var jobs = new AtomicLong();
         var longestNanos = new AtomicLong();
         lines.stream().map(line -> inThread(() -> {
-            while (continues.getAsBoolean()) {
-                longestNanos.accumulateAndGet(nanosOf(batch, line), Math::max);
+            for (var due = schedule.awaitNext(); due.isPresent(); due = schedule.awaitNext()) {
+                exchange(batch, line);
+                longestNanos.accumulateAndGet(System.nanoTime() - due.getAsLong(), Math::max);
                 jobs.addAndGet(BATCH_JOBS);
             }
         })).toList().forEach(CompletableFuture::join);
@@ -118,14 +130,12 @@ final class BacklogClients implements AutoCloseable {
                 Duration.ofNanos(longestNanos.get()));
     }
 
-    private static long nanosOf(JobBatch batch, RedisLine line) {
-        long began = System.nanoTime();
+    private static void exchange(JobBatch batch, RedisLine line) {
         try {
             batch.exchange(line);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-        return System.nanoTime() - began;
     }
 
     private static CompletableFuture<Void> inThread(Runnable task) {

@@ -34,14 +34,16 @@ public final class BenchRun {
     }
 
     /// A part that fails keeps its earlier sections, and the run goes on.
-    private static void measureParts(RunOptions options) {
+    private static void measureParts(RunOptions options) throws IOException {
         var failed = new ArrayList<RunOptions.Part>();
         for (var part : options.parts()) {
+            var name = RunOptions.Part.names(List.of(part));
             long began = System.nanoTime();
             try (var launcher = new Launcher(options.dir())) {
                 if (!measureAndWrite(part, options, launcher)) failed.add(part);
+                launcher.saveOutput(options.dir().resolve(name + ".log"));
             }
-            System.out.printf("the part %s took %.0f s%n", RunOptions.Part.names(List.of(part)),
+            System.out.printf("the part %s took %.0f s%n", name,
                     (System.nanoTime() - began) / 1e9);
         }
         if (failed.isEmpty()) return;

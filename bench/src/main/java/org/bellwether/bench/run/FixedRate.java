@@ -42,7 +42,7 @@ final class FixedRate {
     Delays run(LoadClients clients, Duration time) {
         total = perSecond * time.toMillis() / 1_000;
         beganNanos = System.nanoTime();
-        for (long millis = 0; millis < time.toMillis(); millis++) {
+        for (long millis = 0; millis < time.toMillis() && !clients.hasFailed(); millis++) {
             long next = beganNanos + millis * MILLI_NANOS;
             while (System.nanoTime() - next < 0)
                 LockSupport.parkNanos(next - System.nanoTime());

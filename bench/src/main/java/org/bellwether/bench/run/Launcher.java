@@ -134,6 +134,17 @@ final class Launcher implements AutoCloseable {
         return found.find() ? found.group() : "";
     }
 
+    /// Copies the output of all programs so far, in place of an earlier copy.
+    void saveOutput(Path file) throws IOException {
+        try (var all = Files.newOutputStream(file);
+                var logs = Files.newDirectoryStream(folder, "output-*.log")) {
+            for (var log : logs) {
+                all.write(("== " + log.getFileName() + "\n").getBytes(ISO_8859_1));
+                Files.copy(log, all);
+            }
+        }
+    }
+
     @Override
     public void close() {
         Runtime.getRuntime().removeShutdownHook(onInterrupt);

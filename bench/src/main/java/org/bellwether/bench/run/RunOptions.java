@@ -37,6 +37,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             and one with --only to bench/target. To continue a run, use --only with --out bench.
             --rounds and --seconds are for the main figures; the others get about half of each.
             --keys is for the parts size and backlog; import copies a fifth of them.
+            The servers' data is in --dir, by default data/bench. Their logs stay there, one file for each part.
             It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
             etcd, wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ.
 

@@ -44,6 +44,8 @@ final class SteadyBench {
             bell.awaitQuiet();
             double redisMax = ofRedis.saturate(trial);
             redis.awaitQuiet();
+            // An election under the full load does not count.
+            nodes.transferTo(0);
             int rate = (int) (Math.min(bellMax, redisMax) / 2);
             notes.add(("Each system gets %s requests a second for %d s. At most, Bellwether"
                     + " answers %s, and Redis %s.").formatted(ResultTable.whole(rate),
@@ -100,6 +102,7 @@ final class SteadyBench {
             row.add(ResultTable.tenths(delays.replies().millisAt(share)));
         row.add(ResultTable.tenths(delays.generator().millisAt(0.999)));
         table.add(row);
+        System.out.println(table);
         notes.add("%s had %s. The generator's garbage collections took %d ms in all."
                 .formatted(subject.name, subject.events, pausedMillis));
         if (!subject.events.hasSeenEachKind())
