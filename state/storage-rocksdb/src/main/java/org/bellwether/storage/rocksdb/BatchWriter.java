@@ -13,8 +13,8 @@ final class BatchWriter implements Batch.InMemory {
     private static final int COUNT_AT = 8;
     private static final int HEADER_BYTES = COUNT_AT + 4;
     private static final int FIRST_BYTES = 64 * 1024;
-    /// A larger buffer is not reused.
-    private static final int KEPT_BYTES_MAX = 8 << 20;
+    /// A larger buffer is not reused. To grow one for each batch would cost more than a [NativeBatch].
+    static final int KEPT_BYTES_MAX = 8 << 20;
 
     private ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES).position(HEADER_BYTES);
     private int count;

@@ -37,8 +37,6 @@ final class Database {
     /// A buffer may be as large as this fraction of the row cache, which follows the spare heap.
     private static final int BUFFER_SHARE = 8;
 
-    /// A larger buffer goes to RocksDB as a [NativeBatch].
-    private static final long HEAP_BATCH_BYTES_MAX = 24 << 20;
     /// A buffer above this size and above two memtables goes to RocksDB as a [FileBatch].
     private static final long FILE_BATCH_BYTES_MIN = 8 << 20;
     /// From this size on, so does one with a [NewKeyRun].
@@ -312,7 +310,7 @@ final class Database {
     }
 
     private void writeAsBatch(CommitBuffer commits) {
-        var changes = commits.bytes() > HEAP_BATCH_BYTES_MAX
+        var changes = commits.bytes() > BatchWriter.KEPT_BYTES_MAX
                 ? new NativeBatch(commits.bytes())
                 : rows;
         commits.copy(changes);

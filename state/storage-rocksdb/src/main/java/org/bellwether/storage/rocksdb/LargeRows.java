@@ -71,9 +71,13 @@ final class LargeRows {
         });
     }
 
+    static boolean isHead(byte[] row) {
+        return row.length > Integer.BYTES && row[0] == HEAD;
+    }
+
     /// Decodes the row of a key, and reads its parts if it has any.
     static Versioned read(RocksDB db, ReadOptions reading, Supplier<Bytes> key, byte[] row) {
-        if (row.length <= Integer.BYTES || row[0] != HEAD) return Rows.value(row);
+        if (!isHead(row)) return Rows.value(row);
         var prefix = Rows.partsOf(key.get());
         var value = new byte[ByteBuffer.wrap(row).getInt(1)];
         // RocksDB would copy the whole array for each part.

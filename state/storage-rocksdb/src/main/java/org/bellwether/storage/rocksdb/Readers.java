@@ -41,5 +41,8 @@ final class Readers implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+        // A running read holds the lock of the directory.
+        BacklogThread.awaitEnd(
+                timeout -> threads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
 }

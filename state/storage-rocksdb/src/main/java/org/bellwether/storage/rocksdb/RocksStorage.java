@@ -39,7 +39,7 @@ import org.rocksdb.Options;
 /// * A full disk may first be noticed by RocksDB's background threads. The storage then [has no room][#hasRoom] until
 ///   there is space again, which RocksDB checks every few seconds, or after a used-up quota [DatabaseReplacement]. The
 ///   next call reports any other error of these threads, at the latest [#isCongested] or [#flush].
-/// * [#close] waits for a file that is being written, and for a buffer that is being passed to RocksDB.
+/// * [#close] waits for a file that is being read or written, and for a buffer that is being passed to RocksDB.
 public final class RocksStorage implements Storage {
     /// The filter of [AbsentKeys] needs at most this fraction of the memory that rows get.
     private static final int FILTER_SHARE = 16;
@@ -53,6 +53,7 @@ public final class RocksStorage implements Storage {
     private final BacklogThread drain = new BacklogThread();
     private final DatabaseReplacement replacement;
     private final RowCache rows;
+    private final SequentialReads sequential;
     private final AbsentKeys absent;
     /// Held by every user of files in the folder.
     final References references;
@@ -85,6 +86,7 @@ public final class RocksStorage implements Storage {
         this.slowDiskDetector = new SlowDiskDetector(config.slowReadThreshold());
         this.absent = new AbsentKeys(config.rowBytes() / FILTER_SHARE);
         this.rows = new RowCache(config.rowBytes());
+        this.sequential = new SequentialReads(rows, readers);
         this.replacement = new DatabaseReplacement(this, drain);
         this.references = new References(() -> {
             tuning.close();
@@ -149,7 +151,14 @@ public final class RocksStorage implements Storage {
         requireOpen();
         database.requireWorking();
         var found = rows.get(key);
-        return found != null || isKnownToBeAbsent(key) ? found : readAndCache(key);
+        if (found != null || isKnownToBeAbsent(key)) return found;
+        found = findInSequence(key);
+        return found != null ? found : readAndCache(key);
+    }
+
+    /// For a key that the cache lacks. Returns null unless its row was loaded ahead.
+    private @Nullable Versioned findInSequence(Bytes key) {
+        return sequential.onMiss(key, database) ? rows.get(key) : null;
     }
 
     /// For a key that the cache lacks.
@@ -176,7 +185,7 @@ public final class RocksStorage implements Storage {
 
     @Override
     public void drawOn(MemoryAccount account) {
-        account.count(MemoryUse.STORAGE, () -> database.backlogBytes());
+        account.count(MemoryUse.STORAGE, () -> database.backlogBytes() + sequential.heapBytes());
         account.count(MemoryUse.INDEXES, absent::heapBytes);
         account.count(MemoryUse.CACHE, rows::bytes);
         account.onUpdate(() -> rows.limitTo(account.freeBytes()));
@@ -190,7 +199,8 @@ public final class RocksStorage implements Storage {
     @Override
     public boolean isInMemory(Bytes key) {
         requireOpen();
-        return rows.get(key) != null || isKnownToBeAbsent(key) || database.hasInMemory(key);
+        return rows.get(key) != null || isKnownToBeAbsent(key) || findInSequence(key) != null
+                || database.hasInMemory(key);
     }
 
     @Override
@@ -280,6 +290,7 @@ public final class RocksStorage implements Storage {
         database.reclaimer.cancel();
         retired.add(database);
         database = next;
+        sequential.forget();
     }
 
     @Override

@@ -231,6 +231,10 @@ final class RowCache {
         isComplete = true;
     }
 
+    long bytesMax() {
+        return bytesMax;
+    }
+
     /// Estimates the memory that this cache uses.
     long bytes() {
         return chunks.isEmpty() ? 0 : records.heapBytes() + rows.heapBytes();

@@ -48,7 +48,11 @@ final class Tuning implements AutoCloseable {
     private static final int MEMTABLES_PER_CONGESTION = 16;
 
     /// A file with a larger share of tombstones is merged soon, because every scan has to skip them.
-    private static final double TOMBSTONES_SHARE = 0.5;
+    /// While workers drain a backlog, up to three quarters of each new file are tombstones, and to merge each at once
+    /// would rewrite the head of the queue every few seconds.
+    private static final double TOMBSTONES_SHARE = 0.9;
+    /// A file with this many tombstones among twice as many rows is merged soon too. A memtable can hold more.
+    private static final long DENSE_TOMBSTONES = 100_000;
 
     private final RocksConfig config;
     private final Cache cache;
@@ -100,7 +104,8 @@ final class Tuning implements AutoCloseable {
         options.setDisableAutoCompactions(true);
         if (config.compacts()) {
             options.setTablePropertiesCollectorFactory(List.of(TablePropertiesCollectorFactory
-                    .NewCompactOnDeletionCollectorFactory(0, 0, TOMBSTONES_SHARE)));
+                    .NewCompactOnDeletionCollectorFactory(2 * DENSE_TOMBSTONES, DENSE_TOMBSTONES,
+                            TOMBSTONES_SHARE)));
         }
         compress(options);
         separateKindsOfRows(options);
