@@ -3,6 +3,7 @@ package org.bellwether.node.state;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongConsumer;
+import org.bellwether.api.NodeId;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
@@ -61,6 +62,14 @@ final class Checkpointer {
         this.config = config;
         this.flushNanos = nowNanos;
         this.retryNanos = nowNanos;
+    }
+
+    /// All nodes apply the same bytes, and would flush at the same time. This moves the first flush
+    /// forward, so that flushes slow one disk at a time, which the quorum can do without.
+    void staggerBy(NodeId self) {
+        long earliest = config.flushBytes() / 4;
+        bytesAtFlush = -Math.floorMod(self.uuid().getLeastSignificantBits(),
+                config.flushBytes() - earliest);
     }
 
     void applied(int bytes) {

@@ -107,6 +107,7 @@ public final class StateMaintenance {
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, flusher, context, source,
                 settings.maintenance(), loop.nanoTime());
+        checkpointer.staggerBy(settings.self());
         this.committedLog = new CommittedLog(storage, logWriter, unsynced, context, checkpointer);
     }
 

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
@@ -33,7 +36,6 @@ import org.bellwether.storage.MemoryStorage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The tables of a follower are durable beyond its synced log, as they can be after a snapshot.
 final class CheckpointerTest extends PartContext {
     private static final Member SELF = member(1);
     private static final Member LEADER = member(2);
@@ -53,16 +55,10 @@ final class CheckpointerTest extends PartContext {
                 new Address("m", number), new Address("m", 100 + number));
     }
 
+    /// The tables of a follower are durable beyond its synced log, as they can be after a snapshot.
     @Test
     void logIsCompactedOnlyAsFarAsItIsSynced(@TempDir Path folder) throws IOException {
-        var identity = new Identity(SELF.id(), CLUSTER);
-        try (var logDisk = new FolderDisk(folder.resolve("log"));
-                var tableDisk = new FolderDisk(folder.resolve("tables"));
-                var log = new SegmentedLog(logDisk, LOG, identity)) {
-            SegmentedLog.create(logDisk, LOG, identity, appliedMembership());
-            log.open();
-            var tables = new MemoryStorage(tableDisk);
-            var checkpointer = newCheckpointer(tables, log);
+        withCheckpointer(folder, (checkpointer, tables) -> {
             checkpoint(checkpointer, tables, 1);
             assertTrue(checkpointer.isCompactingLog());
             diskTasks.remove().run();
@@ -73,6 +69,40 @@ final class CheckpointerTest extends PartContext {
             checkpoint(checkpointer, tables, 2);
             assertEquals(2, raft().appliedIndex());
             assertFalse(checkpointer.isCompactingLog());
+        });
+    }
+
+    @Test
+    void nodesFlushEquallyOftenButAtDifferentTimes(@TempDir Path folder) throws IOException {
+        assertEquals(List.of(64, 128), mebibytesAtFlushes(folder.resolve("a"), 0));
+        assertEquals(List.of(44, 108), mebibytesAtFlushes(folder.resolve("b"), 20 << 20));
+        assertEquals(List.of(17, 81), mebibytesAtFlushes(folder.resolve("c"), -1));
+    }
+
+    private List<Integer> mebibytesAtFlushes(Path folder, long idBits) throws IOException {
+        var flushes = new ArrayList<Integer>();
+        withCheckpointer(Files.createDirectory(folder), (checkpointer, tables) -> {
+            checkpointer.staggerBy(new NodeId(new UUID(7, idBits)));
+            for (int index = 1; index <= 128; index++) {
+                tables.commit(List.of(), CommitMetadata.NONE.withAppliedIndex(index));
+                checkpointer.applied(1 << 20);
+                checkpointer.onHeartbeat(raft(), false, false, loop.nanos);
+                if (tables.durableIndex() == index) flushes.add(index);
+            }
+        });
+        return flushes;
+    }
+
+    private void withCheckpointer(Path folder, BiConsumer<Checkpointer, MemoryStorage> test)
+            throws IOException {
+        var identity = new Identity(SELF.id(), CLUSTER);
+        try (var logDisk = new FolderDisk(folder.resolve("log"));
+                var tableDisk = new FolderDisk(folder.resolve("tables"));
+                var log = new SegmentedLog(logDisk, LOG, identity)) {
+            SegmentedLog.create(logDisk, LOG, identity, appliedMembership());
+            log.open();
+            var tables = new MemoryStorage(tableDisk);
+            test.accept(newCheckpointer(tables, log), tables);
         }
     }
 
