@@ -26,7 +26,8 @@ final class GrpcComparison {
             System.err.println("gRPC is left out: it needs etcd");
             return;
         }
-        var ours = new BellNodes(launcher, options.home()).startAllForEtcd("bellwether");
+        var nodes = new BellNodes(launcher, options.home());
+        var ours = nodes.startAllForEtcd("bellwether");
         var etcd = new Peers(launcher).etcd("etcd");
         var loads = List.of(load("put", "Put", number -> put(number % KEYS)),
                 load("range of one key", "Range",
@@ -38,7 +39,7 @@ final class GrpcComparison {
         var turns = new Turns();
         turns.add(ours, loads, options.brief());
         turns.add(etcd, loads, options.brief());
-        turns.run();
+        turns.run(nodes);
         var table = new ResultTable("load", "Bellwether /s", "etcd /s", "ratio", "p99, ms", "etcd",
                 "CPU, µs", "etcd");
         for (var load : loads) {

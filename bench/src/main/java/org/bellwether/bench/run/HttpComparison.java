@@ -32,7 +32,7 @@ final class HttpComparison {
         var turns = new Turns();
         turns.add(ours, loads, options.brief());
         turns.add(etcd, loads, options.brief());
-        turns.run();
+        turns.run(nodes);
 
         var table = new ResultTable("load", "Bellwether /s", "etcd /s", "ratio", "p99, ms", "etcd");
         for (var load : loads) {

@@ -18,7 +18,8 @@ final class PostgresComparison {
         }
         try (var postgres = new PostgresServers(launcher)) {
             var replicated = postgres.withStandby("PostgreSQL with a synchronous standby");
-            var ours = new BellNodes(launcher, options.home()).startAll("Bellwether");
+            var nodes = new BellNodes(launcher, options.home());
+            var ours = nodes.startAll("Bellwether");
             var systems = List.of(replicated, postgres.alone("PostgreSQL alone"), ours);
             var byRedis = new BullMqLoads(launcher, options.home()).both(1);
             var bySql = new BullMqLoads(launcher, options.home(), PostgresServers.POOL).both(1);
@@ -27,7 +28,7 @@ final class PostgresComparison {
             var turns = new Turns();
             for (var servers : systems)
                 turns.add(servers, loads, options.brief());
-            turns.run();
+            turns.run(nodes);
             var table = new ResultTable("system", "jobs added /s", "ratio", "jobs finished /s",
                     "ratio");
             for (var servers : systems) {

@@ -12,7 +12,8 @@ final class RatisComparison {
     private RatisComparison() {}
 
     static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
-        var ours = new BellNodes(launcher, options.home()).startAll("Bellwether");
+        var nodes = new BellNodes(launcher, options.home());
+        var ours = nodes.startAll("Bellwether");
         var ratis = new Peers(launcher).ratis("Ratis");
         var loads = new ArrayList<>(RedisLoads.strings(RedisLoads.Clients.MANY));
         loads.addAll(RedisLoads.strings(RedisLoads.Clients.PIPELINED));
@@ -21,7 +22,7 @@ final class RatisComparison {
             fillBySet(servers);
             turns.add(servers, loads, options.brief());
         }
-        turns.run();
+        turns.run(nodes);
         var table = new ResultTable("load", "throughput", "p99", "CPU time");
         for (var load : loads) {
             table.add(load.name(),

@@ -27,19 +27,21 @@ final class SizeBench {
         }
         page.put("memory", table);
 
-        var few = new BellNodes(launcher, options.home()).startAll("few keys");
+        var control = new BellNodes(launcher, options.home());
+        var few = control.startAll("few keys");
         RedisLoads.fillKeys(few, 0, RedisLoads.KEYS);
         var ratios = new ResultTable("`--memory-limit`", "`SET`", "`GET`");
-        ratios.add(compare(options, few, many, BellNodes.MEMORY_LIMIT));
+        ratios.add(compare(options, few, many, BellNodes.MEMORY_LIMIT, control, nodes));
         page.put("restart", ResultTable.tenths(nodes.restart(2).toMillis() / 1e3));
-        ratios.add(compare(options, few, nodes.restartAll(SMALL_LIMIT), SMALL_LIMIT));
+        ratios.add(
+                compare(options, few, nodes.restartAll(SMALL_LIMIT), SMALL_LIMIT, control, nodes));
         page.put("keys", ResultTable.whole(options.keys()));
         page.put("size", ratios);
     }
 
     /// Returns a row with the throughput for many keys, as a multiple of that for few.
     private static List<String> compare(RunOptions options, ServerGroup few, ServerGroup many,
-            String limit) throws IOException {
+            String limit, BellNodes... clusters) throws IOException {
         var clients = RedisLoads.Clients.MANY;
         var set = RedisLoads.set(clients, RedisLoads.KEYS)
                 .replacedFor(many, RedisLoads.set(clients, options.keys()));
@@ -48,7 +50,7 @@ final class SizeBench {
         var turns = new Turns();
         turns.add(few, List.of(set, get), options.brief());
         turns.add(many, List.of(set, get), options.brief());
-        turns.run();
+        turns.run(clusters);
         return List.of(limit,
                 ResultTable.hundredths(turns.ratio(many, few, set, Turns.Sample::perSecond)),
                 ResultTable.hundredths(turns.ratio(many, few, get, Turns.Sample::perSecond)));

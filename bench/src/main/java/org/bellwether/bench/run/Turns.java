@@ -81,10 +81,12 @@ final class Turns {
                 ? WARM_UP_PER_SERVING_JVM.multipliedBy(servers.ports().size())
                         .plus(WARM_UP_PER_LOAD.multipliedBy(own.size()))
                 : NATIVE_WARM_UP;
-        long began = System.nanoTime();
-        for (int pass = 0; System.nanoTime() - began < time.toNanos(); pass++) {
+        // Without a known throughput, a slow load can take most of that time.
+        for (var turn : own)
+            measure(turn, FIRST_TURN);
+        for (long began = System.nanoTime(); System.nanoTime() - began < time.toNanos();) {
             for (var turn : own)
-                measure(turn, pass == 0 ? FIRST_TURN : WARM_UP_TURN);
+                measure(turn, WARM_UP_TURN);
         }
     }
 
