@@ -60,7 +60,8 @@ final class SequentialReads {
         if (sequence == null) sequence = removeFollowedBy(key, candidates);
         if (sequence == null) sequence = new Sequence(key);
         long gap = gap(key.array(), sequence.last.array());
-        if (gap > 0) sequence.misses += gap <= DENSE_GAP_MAX ? 1 : -1;
+        if (gap > 0)
+            sequence.misses = Math.max(0, sequence.misses + (gap <= DENSE_GAP_MAX ? 1 : -1));
         sequence.last = key;
         boolean hasAdded = advance(sequence, database);
         if (sequence.window == null)
