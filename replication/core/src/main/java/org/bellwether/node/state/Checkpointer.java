@@ -30,6 +30,7 @@ final class Checkpointer {
     /// Size of all entries applied since the start of this process.
     private long bytesApplied;
     private long bytesAtFlush;
+    private long staggerBytes;
     private long flushNanos;
     private long retryNanos;
     private boolean flushing;
@@ -65,11 +66,12 @@ final class Checkpointer {
     }
 
     /// All nodes apply the same bytes, and would flush at the same time. This moves the first flush
-    /// forward, so that flushes slow one disk at a time, which the quorum can do without.
+    /// of a busy period forward. Flushes then usually slow one disk, which the quorum can do without.
     void staggerBy(NodeId self) {
         long earliest = config.flushBytes() / 4;
-        bytesAtFlush = -Math.floorMod(self.uuid().getLeastSignificantBits(),
+        staggerBytes = Math.floorMod(self.uuid().getLeastSignificantBits(),
                 config.flushBytes() - earliest);
+        bytesAtFlush = -staggerBytes;
     }
 
     void applied(int bytes) {
@@ -113,7 +115,11 @@ final class Checkpointer {
         if (stopping || storage.durableIndex() >= storage.appliedIndex()) return false;
         boolean forSpace = logWriter.isFull() && nowNanos - flushNanos >= RETRY_NANOS;
         return forSpace || bytesApplied - bytesAtFlush >= flushBytes()
-                || nowNanos - flushNanos >= config.flushAfter().toNanos();
+                || wasQuiet(nowNanos);
+    }
+
+    private boolean wasQuiet(long nowNanos) {
+        return nowNanos - flushNanos >= config.flushAfter().toNanos();
     }
 
     /// The log can be compacted only after a flush, so the less space there is, the sooner it comes.
@@ -129,8 +135,8 @@ final class Checkpointer {
 
     private void flush(long nowNanos) {
         flushing = true;
+        long bytes = bytesApplied - (wasQuiet(nowNanos) ? staggerBytes : 0);
         flushNanos = nowNanos;
-        long bytes = bytesApplied;
         flusher.flush(() -> {
             flushing = false;
             bytesAtFlush = bytes;

@@ -73,17 +73,19 @@ final class CheckpointerTest extends PartContext {
     }
 
     @Test
-    void nodesFlushEquallyOftenButAtDifferentTimes(@TempDir Path folder) throws IOException {
-        assertEquals(List.of(64, 128), mebibytesAtFlushes(folder.resolve("a"), 0));
-        assertEquals(List.of(44, 108), mebibytesAtFlushes(folder.resolve("b"), 20 << 20));
-        assertEquals(List.of(17, 81), mebibytesAtFlushes(folder.resolve("c"), -1));
+    void nodesFlushEquallyOftenButAtDifferentTimes_alsoAfterAPause(@TempDir Path folder)
+            throws IOException {
+        assertEquals(List.of(64, 128, 130, 194), mebibytesAtFlushes(folder.resolve("a"), 0));
+        assertEquals(List.of(44, 108, 130, 174), mebibytesAtFlushes(folder.resolve("b"), 20 << 20));
+        assertEquals(List.of(17, 81, 130, 147), mebibytesAtFlushes(folder.resolve("c"), -1));
     }
 
     private List<Integer> mebibytesAtFlushes(Path folder, long idBits) throws IOException {
         var flushes = new ArrayList<Integer>();
         withCheckpointer(Files.createDirectory(folder), (checkpointer, tables) -> {
             checkpointer.staggerBy(new NodeId(new UUID(7, idBits)));
-            for (int index = 1; index <= 128; index++) {
+            for (int index = 1; index <= 200; index++) {
+                if (index == 130) loop.nanos += MaintenanceConfig.DEFAULT.flushAfter().toNanos();
                 tables.commit(List.of(), CommitMetadata.NONE.withAppliedIndex(index));
                 checkpointer.applied(1 << 20);
                 checkpointer.onHeartbeat(raft(), false, false, loop.nanos);
@@ -112,7 +114,7 @@ final class CheckpointerTest extends PartContext {
         var source = new SnapshotSource(tables, loop, background, this, config,
                 damage -> fail(new AssertionError(damage)));
         return new Checkpointer(tables, new LogWriter(log, diskTasks::add, loop, this::fail),
-                new TableFlusher(tables, background, loop, this), this, source, config, 0);
+                new TableFlusher(tables, background, loop, this), this, source, config, loop.nanos);
     }
 
     /// Makes an entry durable in the tables, and too old to be kept in the log.
