@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// Runs tasks on an event loop in their order, for a limited time in each turn. It can be called on
 /// any thread. Callers queue only a few tasks for each connection, which bounds the queue.
@@ -22,6 +23,7 @@ public final class PacedExecutor implements Executor {
     private final EventLoop loop;
     private final long turnNanos;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> urgentTasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /// @param turn after this time, the loop looks at its sockets and timers
@@ -40,7 +42,16 @@ public final class PacedExecutor implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        tasks.add(task);
+        add(task, tasks);
+    }
+
+    /// Runs a task before those that [#execute] has queued.
+    public void executeFirst(Runnable task) {
+        add(task, urgentTasks);
+    }
+
+    private void add(Runnable task, Queue<Runnable> queue) {
+        queue.add(task);
         if (!isScheduled.get() && isScheduled.compareAndSet(false, true))
             loop.execute(this::runTurn);
     }
@@ -48,15 +59,24 @@ public final class PacedExecutor implements Executor {
     /// Netty runs tasks for as long as there are any, before it looks at a socket. So the next turn
     /// begins by a timer, or busy clients would keep the loop from its peers.
     private void runTurn() {
-        if (tasks.isEmpty()) {
+        if (isEmpty()) {
             isScheduled.set(false);
-            if (tasks.isEmpty() || !isScheduled.compareAndSet(false, true)) return;
+            if (isEmpty() || !isScheduled.compareAndSet(false, true)) return;
         }
         var _ = loop.schedule(this::runTurn, 0, TimeUnit.NANOSECONDS);
         long began = System.nanoTime();
-        for (var task = tasks.poll(); task != null; task = tasks.poll()) {
+        for (var task = poll(); task != null; task = poll()) {
             task.run();
             if (System.nanoTime() - began > turnNanos) return;
         }
+    }
+
+    private boolean isEmpty() {
+        return urgentTasks.isEmpty() && tasks.isEmpty();
+    }
+
+    private @Nullable Runnable poll() {
+        var urgent = urgentTasks.poll();
+        return urgent != null ? urgent : tasks.poll();
     }
 }

@@ -1,10 +1,13 @@
 package org.bellwether.frontend.tls;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -17,10 +20,14 @@ import org.bellwether.frontend.connections.PacedExecutor;
 /// A handshake takes from half a millisecond to several, so thousands in one turn would stall the
 /// other clients and cause an election. Accepting slowly does not prevent that, because clients can
 /// send their messages at any time after they have connected.
+///
+/// Handshakes that have begun go first. Otherwise a burst would advance in step, and time out as a whole.
 final class HandshakePacer extends ChannelInboundHandlerAdapter {
     /// More than the read buffers of a handshake. More input is passed on at once, to the handlers
     /// that limit the memory of a connection.
     private static final int HELD_BYTES_MAX = 40 * 1024;
+    private static final AttributeKey<Long> BEGAN_NANOS = AttributeKey
+            .valueOf(HandshakePacer.class, "began");
 
     private final Supplier<ChannelHandler> tlsHandler;
     /// Buffers, and the events for the end of the input.
@@ -34,6 +41,15 @@ final class HandshakePacer extends ChannelInboundHandlerAdapter {
         this.tlsHandler = tlsHandler;
     }
 
+    /// See [TlsDetector#handshakeAgeNanos].
+    static long ageNanos(Channel channel, long nowNanos) {
+        // In this order, because another thread may complete the handshake meanwhile.
+        boolean isPaced = channel.pipeline().get(HandshakePacer.class) != null;
+        var began = channel.attr(BEGAN_NANOS).get();
+        if (began != null) return nowNanos - began;
+        return isPaced ? 0 : Long.MAX_VALUE;
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
         heldBytes += ((ByteBuf) bytes).capacity();
@@ -43,14 +59,24 @@ final class HandshakePacer extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        hold(context, event);
+        if (hasBegun || !(event instanceof ChannelInputShutdownEvent)) {
+            hold(context, event);
+            return;
+        }
+        // The client has given up, and its next attempt should not wait behind this one.
+        dropHeld();
+        var _ = context.close();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        dropHeld();
+        context.fireChannelInactive();
+    }
+
+    private void dropHeld() {
         held.forEach(ReferenceCountUtil::release);
         held.clear();
-        context.fireChannelInactive();
     }
 
     private void hold(ChannelHandlerContext context, Object input) {
@@ -58,19 +84,28 @@ final class HandshakePacer extends ChannelInboundHandlerAdapter {
         if (isQueued) return;
         isQueued = true;
         var channel = context.channel();
-        PacedExecutor.ofHandshakes(channel.parent(), channel.eventLoop()).execute(() -> {
-            isQueued = false;
-            try {
-                if (!held.isEmpty()) passOn(context);
-            } catch (RuntimeException broken) {
-                context.fireExceptionCaught(broken);
-            }
-        });
+        var handshakes = PacedExecutor.ofHandshakes(channel.parent(), channel.eventLoop());
+        if (hasBegun)
+            handshakes.executeFirst(() -> takeTurn(context));
+        else
+            handshakes.execute(() -> takeTurn(context));
+    }
+
+    private void takeTurn(ChannelHandlerContext context) {
+        isQueued = false;
+        try {
+            if (!held.isEmpty()) passOn(context);
+        } catch (RuntimeException broken) {
+            context.fireExceptionCaught(broken);
+        }
     }
 
     private void passOn(ChannelHandlerContext context) {
         var pipeline = context.pipeline();
-        if (!hasBegun) pipeline.addAfter(context.name(), null, tlsHandler.get());
+        if (!hasBegun) {
+            context.channel().attr(BEGAN_NANOS).set(System.nanoTime());
+            pipeline.addAfter(context.name(), null, tlsHandler.get());
+        }
         hasBegun = true;
         heldBytes = 0;
         for (var input = held.poll(); input != null; input = held.poll()) {

@@ -27,6 +27,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.NodeId;
+import org.bellwether.frontend.connections.PacedExecutor;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +140,48 @@ class HandshakePacerTest {
                 .mapToInt(each -> ((ByteBuf) each).readableBytes()).sum());
         server.runPendingTasks();
         assertTrue(server.isOpen());
+    }
+
+    @Test
+    void begunHandshakeContinuesBeforeWaitingOnesBegin() {
+        deliver(client, server);
+        server.runPendingTasks();
+        deliver(server, client);
+        var order = new ArrayList<String>();
+        server.pipeline().addAfter(server.pipeline().context(HandshakePacer.class).name(), null,
+                new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelRead(ChannelHandlerContext context, Object bytes) {
+                        order.add("begun");
+                        context.fireChannelRead(bytes);
+                    }
+                });
+        PacedExecutor.ofHandshakes(server.parent(), server.eventLoop())
+                .execute(() -> order.add("waiting"));
+        deliver(client, server);
+        server.runPendingTasks();
+        assertEquals("begun", order.getFirst());
+    }
+
+    @Test
+    void timeInTheQueueDoesNotCountAgainstTheClient() {
+        long hour = TimeUnit.HOURS.toNanos(1);
+        assertEquals(Long.MAX_VALUE, TlsDetector.handshakeAgeNanos(server, System.nanoTime()));
+        deliver(client, server);
+        assertEquals(0, TlsDetector.handshakeAgeNanos(server, System.nanoTime() + hour));
+        long stillWaiting = System.nanoTime();
+        sendRequestWithHandshake(1);
+        assertTrue(TlsDetector.handshakeAgeNanos(server, stillWaiting) <= 0);
+        assertTrue(TlsDetector.handshakeAgeNanos(server, System.nanoTime() + hour) >= hour);
+    }
+
+    @Test
+    void clientThatHasGivenUpCostsNoHandshake() {
+        deliver(client, server);
+        server.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        server.runPendingTasks();
+        assertFalse(server.isOpen());
+        assertNull(server.readOutbound());
     }
 
     private void sendRequestWithHandshake(int bytes) {

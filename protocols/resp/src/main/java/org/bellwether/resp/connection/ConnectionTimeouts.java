@@ -2,6 +2,7 @@ package org.bellwether.resp.connection;
 
 import java.time.Duration;
 import org.bellwether.frontend.connections.GracefulClose;
+import org.bellwether.frontend.tls.TlsDetector;
 
 /// Decides when a connection is closed because its client does not send, read, log in or disconnect in time.
 final class ConnectionTimeouts {
@@ -56,8 +57,9 @@ final class ConnectionTimeouts {
                 && silence > idleTimeout.toNanos();
         boolean ignoresReplies = stalled && nowNanos - stalledSinceNanos > silenceMax
                 && (connection.isEnding() || silence > silenceMax);
-        boolean unauthenticated = session.unauthenticatedNanos(nowNanos) > session.server()
-                .loginTimeout(connection.checksPassword()).toNanos();
+        long loginMax = session.server().loginTimeout(connection.checksPassword()).toNanos();
+        boolean unauthenticated = session.unauthenticatedNanos(nowNanos) > loginMax
+                && TlsDetector.handshakeAgeNanos(channel, nowNanos) > loginMax;
         boolean lingered = gracefulClose.isTimedOut(nowNanos, lastReadNanos, bounds.linger(),
                 bounds.silence());
         return partialRequest || idle || ignoresReplies || unauthenticated || lingered;
