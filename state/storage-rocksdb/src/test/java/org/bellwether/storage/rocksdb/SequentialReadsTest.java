@@ -139,12 +139,9 @@ class SequentialReadsTest {
         var random = new SplittableRandom(SEED);
         for (int i = 0; i < 5 * ROWS; i++) {
             int ahead = (i + random.nextInt(100)) % ROWS;
-            switch (random.nextInt(200)) {
-                case 0 -> passToRocksDb();
-                case 1, 2, 3 -> commit(ahead, null);
-                case 4, 5, 6, 7 -> put(ahead, random.nextInt(2 * ROW_BYTES));
-                default -> Thread.yield();
-            }
+            if (random.nextInt(60) == 0) commit(ahead, null);
+            if (random.nextInt(50) == 0) put(ahead, random.nextInt(2 * ROW_BYTES));
+            if (random.nextInt(200) == 0) passToRocksDb();
             assertEquals(expected.get(i % ROWS), storage.get(key(i % ROWS)), "seed " + SEED);
         }
     }
