@@ -147,6 +147,7 @@ class HandshakePacerTest {
         deliver(client, server);
         server.runPendingTasks();
         deliver(server, client);
+        client.writeOutbound(Unpooled.wrappedBuffer(new byte[1]));
         var order = new ArrayList<String>();
         server.pipeline().addAfter(server.pipeline().context(HandshakePacer.class).name(), null,
                 new ChannelInboundHandlerAdapter() {
