@@ -1,17 +1,16 @@
 package org.bellwether.frontend.tls;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Supplier;
+import org.bellwether.frontend.connections.HandshakeAge;
 import org.bellwether.frontend.connections.PacedExecutor;
 
 /// Holds the input of a client's TLS handshake until the loop has time for it, and removes itself
@@ -26,8 +25,6 @@ final class HandshakePacer extends ChannelInboundHandlerAdapter {
     /// More than the read buffers of a handshake. More input is passed on at once, to the handlers
     /// that limit the memory of a connection.
     private static final int HELD_BYTES_MAX = 40 * 1024;
-    private static final AttributeKey<Long> BEGAN_NANOS = AttributeKey
-            .valueOf(HandshakePacer.class, "began");
 
     private final Supplier<ChannelHandler> tlsHandler;
     /// Buffers, and the events for the end of the input.
@@ -41,13 +38,9 @@ final class HandshakePacer extends ChannelInboundHandlerAdapter {
         this.tlsHandler = tlsHandler;
     }
 
-    /// See [TlsDetector#handshakeAgeNanos].
-    static long ageNanos(Channel channel, long nowNanos) {
-        // In this order, because another thread may complete the handshake meanwhile.
-        boolean isPaced = channel.pipeline().get(HandshakePacer.class) != null;
-        var began = channel.attr(BEGAN_NANOS).get();
-        if (began != null) return nowNanos - began;
-        return isPaced ? 0 : Long.MAX_VALUE;
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        HandshakeAge.onQueued(context.channel());
     }
 
     @Override
@@ -103,7 +96,7 @@ final class HandshakePacer extends ChannelInboundHandlerAdapter {
     private void passOn(ChannelHandlerContext context) {
         var pipeline = context.pipeline();
         if (!hasBegun) {
-            context.channel().attr(BEGAN_NANOS).set(System.nanoTime());
+            HandshakeAge.onBegun(context.channel());
             pipeline.addAfter(context.name(), null, tlsHandler.get());
         }
         hasBegun = true;

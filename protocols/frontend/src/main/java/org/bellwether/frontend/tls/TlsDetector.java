@@ -62,12 +62,6 @@ public final class TlsDetector extends ByteToMessageDecoder {
                 && pipeline.get(SslHandler.class) == null;
     }
 
-    /// Returns the time since this node began a client's handshake: 0 while the client waits for
-    /// that, and the largest value if it has asked for none.
-    public static long handshakeAgeNanos(Channel channel, long nowNanos) {
-        return HandshakePacer.ageNanos(channel, nowNanos);
-    }
-
     /// Returns null if the connection has no TLS.
     public static @Nullable SSLSession sessionOf(Channel channel) {
         var handler = channel.pipeline().get(SslHandler.class);

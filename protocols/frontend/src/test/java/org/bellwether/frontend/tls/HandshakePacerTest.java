@@ -27,6 +27,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.NodeId;
+import org.bellwether.frontend.connections.HandshakeAge;
 import org.bellwether.frontend.connections.PacedExecutor;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.SecuritySettings;
@@ -167,13 +168,13 @@ class HandshakePacerTest {
     @Test
     void timeInTheQueueDoesNotCountAgainstTheClient() {
         long hour = TimeUnit.HOURS.toNanos(1);
-        assertEquals(Long.MAX_VALUE, TlsDetector.handshakeAgeNanos(server, System.nanoTime()));
+        assertEquals(Long.MAX_VALUE, HandshakeAge.nanos(server, System.nanoTime()));
         deliver(client, server);
-        assertEquals(0, TlsDetector.handshakeAgeNanos(server, System.nanoTime() + hour));
+        assertEquals(0, HandshakeAge.nanos(server, System.nanoTime() + hour));
         long stillWaiting = System.nanoTime();
         sendRequestWithHandshake(1);
-        assertTrue(TlsDetector.handshakeAgeNanos(server, stillWaiting) <= 0);
-        assertTrue(TlsDetector.handshakeAgeNanos(server, System.nanoTime() + hour) >= hour);
+        assertTrue(HandshakeAge.nanos(server, stillWaiting) <= 0);
+        assertTrue(HandshakeAge.nanos(server, System.nanoTime() + hour) >= hour);
     }
 
     @Test

@@ -2,7 +2,7 @@ package org.bellwether.resp.connection;
 
 import java.time.Duration;
 import org.bellwether.frontend.connections.GracefulClose;
-import org.bellwether.frontend.tls.TlsDetector;
+import org.bellwether.frontend.connections.HandshakeAge;
 
 /// Decides when a connection is closed because its client does not send, read, log in or disconnect in time.
 final class ConnectionTimeouts {
@@ -59,7 +59,7 @@ final class ConnectionTimeouts {
                 && (connection.isEnding() || silence > silenceMax);
         long loginMax = session.server().loginTimeout(connection.checksPassword()).toNanos();
         boolean unauthenticated = session.unauthenticatedNanos(nowNanos) > loginMax
-                && TlsDetector.handshakeAgeNanos(channel, nowNanos) > loginMax;
+                && HandshakeAge.nanos(channel, nowNanos) > loginMax;
         boolean lingered = gracefulClose.isTimedOut(nowNanos, lastReadNanos, bounds.linger(),
                 bounds.silence());
         return partialRequest || idle || ignoresReplies || unauthenticated || lingered;
