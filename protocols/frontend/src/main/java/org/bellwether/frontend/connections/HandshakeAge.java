@@ -4,8 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.util.OptionalLong;
 
-/// Records when the node began a client's TLS handshake, so that the wait for it counts against no
-/// timeout of the client. It can be called on any thread.
+/// Records when the node began a client's TLS handshake, so that the wait for it does not shorten
+/// a Redis client's time to log in. It can be called on any thread.
 public final class HandshakeAge {
     /// Empty while the handshake is queued.
     private static final AttributeKey<OptionalLong> BEGAN_NANOS = AttributeKey
