@@ -1,6 +1,7 @@
 package org.bellwether.bench.run;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -29,6 +30,8 @@ final class HttpComparison {
         var ours = new ServerGroup("bellwether", nodes.httpPort(), processes, true);
         var etcd = new Peers(launcher).etcd("etcd");
         var loads = List.of(load("put"), load("get"));
+        // A new node may not write all keys in its first turn, and a `GET` of the others would fail.
+        loads.getFirst().generator().run(ours, Duration.ofSeconds(5), 0);
         var turns = new Turns();
         turns.add(ours, loads, options.brief());
         turns.add(etcd, loads, options.brief());
