@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /// version of the rules. `src/test/rules/README.md` says how a log is recorded.
 class RecordedLogTest {
     private static final int FIRST_RECORDED_VERSION = 4;
-    private static final int LAST_RELEASED_VERSION = RulesVersion.V6;
+    private static final int LAST_RELEASED_VERSION = RulesVersion.V7;
     /// A restart shows that the program also reads the rows of that version.
     private static final int ENTRIES_PER_RESTART = 10;
     private static final List<Recording> RECORDINGS = new ArrayList<>();
@@ -42,8 +42,9 @@ class RecordedLogTest {
     static void read() throws IOException {
         for (int version = FIRST_RECORDED_VERSION; version <= RulesVersion.NEWEST; version++)
             RECORDINGS.add(Recording.read("version-" + version));
-        RECORDINGS.add(Recording.read(CoordinationRecorder.LOG));
-        RECORDINGS.add(Recording.read(Version6RareCases.LOG));
+        for (var name : List.of(CoordinationRecorder.LOG, Version6RareCases.LOG,
+                Version7Recorder.COORDINATION_LOG, Version7Recorder.RARE_CASES_LOG))
+            RECORDINGS.add(Recording.read(name));
     }
 
     @AfterAll
@@ -108,6 +109,8 @@ class RecordedLogTest {
     void receiptsMembershipsAndFramesAreEncodedAsTheyWereRecorded() throws Exception {
         assertIterableEquals(inHex(Recording.read(Version6Encodings.NAME).entries()),
                 inHex(Version6Encodings.record()));
+        assertIterableEquals(inHex(Recording.read(Version7Encodings.NAME).entries()),
+                inHex(Version7Encodings.record()));
     }
 
     private static List<String> inHex(List<Recording.Entry> samples) {

@@ -44,18 +44,18 @@ final class Version6Encodings {
     private static final Address HTTP = new Address("http.example", 7401);
     private static final Placement PREFERRED = new Placement("a", Placement.Duty.PREFERRED_LEADER);
 
-    private final List<Recording.Entry> samples = new ArrayList<>();
+    private final EncodingSamples samples = new EncodingSamples();
 
     private Version6Encodings() {}
 
     /// Returns the name and the bytes of each sample.
     static List<Recording.Entry> record() throws BadFrameException {
         var all = new Version6Encodings();
-        all.add("receipts", receipts());
+        all.samples.add("receipts", receipts());
         all.addMembership();
         all.addCommands();
         all.addFrames();
-        return all.samples;
+        return all.samples.entries();
     }
 
     /// Returns a run of three receipts, one of them too large, and the receipt of a blocking pop.
@@ -77,50 +77,32 @@ final class Version6Encodings {
                 new Member(new NodeId(new UUID(7, 8)), "n3", false, PEER, HTTP, resp,
                         new Placement("b", Placement.Duty.STANDBY), null)));
         assertEquals(membership, Membership.decode(membership.encode()));
-        add("membership", membership.encode());
+        samples.add("membership", membership.encode());
     }
 
     private void addCommands() {
         var pop = new PopId(NODE, 3);
-        add("place", new Command.Place(NODE, PREFERRED));
-        add("join as a standby", new Command.Join(new UUID(5, 6), "n3", PEER, HTTP, true));
-        add("keeping pop",
+        samples.add("place", new Command.Place(NODE, PREFERRED));
+        samples.add("join as a standby", new Command.Join(new UUID(5, 6), "n3", PEER, HTTP, true));
+        samples.add("keeping pop",
                 new Command.DefinedCall(KeepingPop.of(RedisCommands.call("LPOP", "q"), pop)));
-        add("confirm pops", PopRelease.CONFIRM_POPS.of(List.of(pop)));
-        add("return pops", PopRelease.RETURN_POPS.of(List.of(pop)));
+        samples.add("confirm pops", PopRelease.CONFIRM_POPS.of(List.of(pop)));
+        samples.add("return pops", PopRelease.RETURN_POPS.of(List.of(pop)));
     }
 
     private void addFrames() throws BadFrameException {
         int term = 2;
-        add("forward with receipts",
+        samples.add("forward with receipts",
                 new PeerMessage.Forward(9, Addressee.leaderOf(term), 3, Ack.QUORUM,
                         List.of(CommandCodec.encode(new Command.Clear())), 4));
-        add("claim with a receipt",
+        samples.add("claim with a receipt",
                 new PeerMessage.WaitRequests(3, 4, true, List.of(new WaitRequest.Accept(5)), term));
-        add("fence request", new PeerMessage.FenceRequest(term, 3, 4));
-        add("fence reply", new PeerMessage.FenceReply(4, new Position(term, 5)));
-        add("lease times",
+        samples.add("fence request", new PeerMessage.FenceRequest(term, 3, 4));
+        samples.add("fence reply", new PeerMessage.FenceReply(4, new Position(term, 5)));
+        samples.add("lease times",
                 new PeerMessage.LeaseTimes(term, List.of(new PeerMessage.LeaseTime(3, 4, 5))));
-        add("stopping", new PeerMessage.Stopping());
-        add("request dropped", new PeerMessage.RequestDropped());
-        add("leader strained", new PeerMessage.LeaderStrained());
-    }
-
-    private void add(String name, Command command) {
-        var bytes = CommandCodec.encode(command);
-        assertArrayEquals(bytes, CommandCodec.encode(CommandCodec.decode(bytes, RedisCommands.ALL)),
-                name);
-        add(name, bytes);
-    }
-
-    private void add(String name, PeerMessage message) throws BadFrameException {
-        var bytes = PeerCodec.encode(message).toBytes();
-        assertArrayEquals(bytes,
-                PeerCodec.encode(PeerCodec.decode(ByteBuffer.wrap(bytes))).toBytes(), name);
-        add(name, bytes);
-    }
-
-    private void add(String name, byte[] bytes) {
-        samples.add(new Recording.Entry(name, bytes, ""));
+        samples.add("stopping", new PeerMessage.Stopping());
+        samples.add("request dropped", new PeerMessage.RequestDropped());
+        samples.add("leader strained", new PeerMessage.LeaderStrained());
     }
 }

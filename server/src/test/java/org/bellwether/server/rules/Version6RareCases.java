@@ -39,10 +39,14 @@ final class Version6RareCases {
 
     private Version6RareCases() {}
 
-    /// Returns the log, in which each entry that can carry receipts has some.
     static List<Recording.Entry> record() {
+        return recordUnder(RulesVersion.V6);
+    }
+
+    /// Returns the log, in which each entry that can carry receipts has some.
+    static List<Recording.Entry> recordUnder(int version) {
         var cases = new Version6RareCases();
-        cases.recorder.upgrade(RulesVersion.V6);
+        cases.recorder.upgrade(version);
         cases.changeCollections();
         cases.upload();
         cases.replaceQueues();

@@ -46,14 +46,18 @@ final class Version6Recorder {
 
     /// @param args the name of the commit, and the directory of the recordings
     static void main(String[] args) throws IOException, BadFrameException {
-        var version6 = new Version6Recorder();
-        version6.upgradeWithHistory();
-        new CoordinationScenario(version6.recorder).play();
-        version6.deleteExpiredKey();
-        version6.keepPops();
-        write(args, "version-6", version6.recorder.log());
+        write(args, "version-6", recordUnder(RulesVersion.V6));
         write(args, Version6RareCases.LOG, Version6RareCases.record());
         write(args, Version6Encodings.NAME, Version6Encodings.record());
+    }
+
+    static List<Recording.Entry> recordUnder(int version) {
+        var requests = new Version6Recorder();
+        requests.upgradeWithHistory(version);
+        new CoordinationScenario(requests.recorder).play();
+        requests.deleteExpiredKey();
+        requests.keepPops();
+        return requests.recorder.log();
     }
 
     static void write(String[] args, String name, List<Recording.Entry> log)
@@ -62,12 +66,12 @@ final class Version6Recorder {
         log.forEach(entry -> System.out.print(entry.source() + "\n" + entry.effects().indent(4)));
     }
 
-    private void upgradeWithHistory() {
+    private void upgradeWithHistory(int version) {
         recorder.begin("upgrade");
         var key = Bytes.utf8("a/before");
         recorder.write(new KeepHistory(KeyRange.withPrefix(Bytes.utf8("a/"))));
         recorder.write(new Command.Put(key, key));
-        recorder.upgrade(RulesVersion.V6);
+        recorder.upgrade(version);
         recorder.write(new Command.Delete(key));
     }
 

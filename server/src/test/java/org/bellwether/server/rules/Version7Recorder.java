@@ -1,5 +1,6 @@
 package org.bellwether.server.rules;
 
+import org.bellwether.transport.BadFrameException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,11 @@ import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 
 /// Records the log of version 7: transactions whose commands share a revision, and the elements
-/// that scripts take from queues.
+/// that scripts take from queues. It also records [Version7Encodings], and the requests of
+/// version 6 under the new rules.
 final class Version7Recorder {
+    static final String COORDINATION_LOG = "version-7-coordination";
+    static final String RARE_CASES_LOG = "version-7-rare-cases";
     /// `%` stands for a key with a history.
     private static final List<String> CALLS = List.of("RPUSH % a b", "LPOP % 2", "HSET % f v",
             "SETBIT % 3 1", "MOVE % 1");
@@ -44,8 +48,13 @@ final class Version7Recorder {
     private Version7Recorder() {}
 
     /// @param args the name of the commit, and the directory of the recordings
-    static void main(String[] args) throws IOException {
+    static void main(String[] args) throws IOException, BadFrameException {
         Version6Recorder.write(args, "version-7", new Version7Recorder().record());
+        Version6Recorder.write(args, COORDINATION_LOG,
+                Version6Recorder.recordUnder(RulesVersion.V7));
+        Version6Recorder.write(args, RARE_CASES_LOG,
+                Version6RareCases.recordUnder(RulesVersion.V7));
+        Version6Recorder.write(args, Version7Encodings.NAME, Version7Encodings.record());
     }
 
     private List<Recording.Entry> record() {

@@ -24,8 +24,8 @@ import org.bellwether.api.Watch;
 /// up to its newest one, so that a log has the same effect everywhere. A new version comes into
 /// effect through a log entry, when all nodes support it. A new cluster starts with the newest.
 ///
-/// All versions up to 6 are released, and never change. A new format of the log or of a row belongs
-/// to version 7, which stays open to change until release 0.4.0.
+/// All versions up to 7 are released, and never change. A new format of the log or of a row needs
+/// version 8.
 public final class RulesVersion {
     /// The typed commands on strings, and the changes of the membership.
     public static final int V1 = 1;
@@ -41,7 +41,8 @@ public final class RulesVersion {
     /// has this version.
     public static final int V6 = 6;
     /// All changes of a transaction or a script share one revision, and a watch notices a key that
-    /// came and went. Sorted sets, scripts and transactions have redelivery.
+    /// came and went. Sorted sets, scripts and transactions have redelivery. Release 0.4.0 has
+    /// this version.
     public static final int V7 = 7;
     /// The newest version that this program applies.
     public static final int NEWEST = V7;
