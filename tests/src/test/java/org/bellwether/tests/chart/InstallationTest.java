@@ -106,20 +106,10 @@ class InstallationTest {
     }
 
     @Test
-    void fromTheReleasedManifest_toTheCurrentOne_andToHelm(@TempDir Path work) throws IOException {
-        // The current image with the released jar, under the name in the released manifest.
-        var image = work.resolve("released.tar");
-        BashRunner.HOST.run("""
-                container=$(buildah from --pull-never localhost/bellwether:latest)
-                trap 'buildah rm $container' EXIT
-                lib=$(buildah mount $container)/opt/bellwether/lib
-                install -m 644 "$(.ci/released-jar c2066d35 | tail -n 1)" $lib/bell.jar
-                rm $lib/bell.aot
-                buildah commit $container 'docker-archive:%s:docker.io/library/bellwether:0.2.0'
-                """.formatted(image));
+    void fromTheReleasedManifest_toTheCurrentOne_andToHelm() throws IOException {
+        kubernetes.importReleasedImage("c2066d35", "docker.io/library/bellwether:0.2.0");
         try (var release = new HelmRelease(kubernetes, "released")) {
             var shell = release.shell;
-            shell.run("ctr -n k8s.io images import '" + image + "'");
             createSecret(release);
             apply(release, "git show c2066d35:packaging/kubernetes.yaml");
             shell.await(
@@ -150,6 +140,44 @@ class InstallationTest {
             release.awaitVoters(1);
             assertEquals(cluster, release.clusterId());
         }
+    }
+
+    @Test
+    void fromTheReleasedChart_back_andForwardAgain() throws IOException {
+        kubernetes.importReleasedImage("a32d54d2", "localhost/bellwether:0.3.0");
+        try (var release = new HelmRelease(kubernetes, "released-chart")) {
+            var shell = release.shell;
+            shell.run("git archive --prefix 0.3.0/ a32d54d2:packaging/chart | tar -x -C $K");
+            shell.run("helm install bellwether $K/0.3.0" + VALUES + WAIT);
+            release.awaitVoters(3);
+            var cluster = release.clusterId();
+            var upgrade = "helm upgrade bellwether packaging/chart" + VALUES;
+            try (var traffic = new JobTraffic(kubernetes, release,
+                    "kubectl exec bellwether-0 -- bell ca show --timeout 60s")) {
+                traffic.survives("upgrade", () -> roll(release, upgrade, 0));
+                traffic.survives("rollback", () -> roll(release, "helm rollback bellwether", 3));
+                traffic.survives("second upgrade", () -> roll(release, upgrade, 0));
+                assertContains("bell upgrade", shell.refusal(
+                        "kubectl exec bellwether-0 -- bell config redeliver-all yes --timeout 60s"));
+                traffic.survives("finalizing", () -> {
+                    release.bell("upgrade");
+                    release.bell("config redeliver-all yes");
+                });
+            }
+            assertEquals(cluster, release.clusterId());
+        }
+    }
+
+    /// @param oldPods how many pods must run release 0.3.0 after the command
+    private static void roll(HelmRelease release, String command, int oldPods) {
+        release.shell.run(command + WAIT);
+        release.awaitRollout();
+        release.awaitVoters(3);
+        var versions = release.shell
+                .run("for pod in 0 1 2; do kubectl exec bellwether-$pod -- bell version; done");
+        assertEquals(oldPods,
+                versions.lines().filter(line -> line.startsWith("Bellwether 0.3.0 ")).count(),
+                versions);
     }
 
     /// The real scheduler places the pods on hosts that have no kubelet.

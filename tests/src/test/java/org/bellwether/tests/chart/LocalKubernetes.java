@@ -39,6 +39,20 @@ record LocalKubernetes(String dir, @Nullable Process process) implements AutoClo
                 PACKAGES='%s' packaging/build image | tail -n 1""".formatted(dir));
     }
 
+    /// Adds the current image with the jar of a release, under the name that this release uses.
+    void importReleasedImage(String commit, String name) {
+        var archive = "'" + dir + "/" + commit + ".tar'";
+        BashRunner.HOST.run("""
+                container=$(buildah from --pull-never localhost/bellwether:latest)
+                trap 'buildah rm $container' EXIT
+                lib=$(buildah mount $container)/opt/bellwether/lib
+                install -m 644 "$(.ci/released-jar %s | tail -n 1)" $lib/bell.jar
+                rm $lib/bell.aot
+                buildah commit $container docker-archive:%s:%s
+                """.formatted(commit, archive, name));
+        shell("default").run("ctr -n k8s.io images import " + archive + "; rm " + archive);
+    }
+
     /// Returns a shell in which `kubectl` and `helm` use this namespace.
     BashRunner shell(String namespace) {
         return new BashRunner(List.of(dir + "/enter"), """
