@@ -1,5 +1,6 @@
 package org.bellwether.tests.released;
 
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class ReferencePages {
     }
 
     static String redisCommands() {
-        var groups = new TreeMap<String, SortedMap<String, String>>();
+        var groups = new TreeMap<String, SortedMap<String, CommandSpec>>();
         for (var command : AllCommands.table().list()) {
             var subcommands = command.subcommands().list();
             if (subcommands.isEmpty() || command.spec().accepts(1)) add(command.spec(), groups);
@@ -89,22 +90,33 @@ final class ReferencePages {
                         # Redis commands
 
                         Bellwether recognizes the commands on this page. [Redis compatibility](../redis-compatibility.md) lists the
-                        commands that are missing, and those that behave differently.
+                        commands that are missing, and those that behave differently. `COMMAND DOCS NAME` describes any command.
                         """);
-        groups.forEach((heading, commands) -> {
-            page.append("\n## ").append(heading)
-                    .append("\n\n| Command | Description |\n|---|---|\n");
-            commands.forEach(
-                    (name, summary) -> page.append("| `%s` | %s |\n".formatted(name, summary)));
-        });
+        groups.forEach(
+                (heading, commands) -> page.append("\n## " + heading + "\n" + section(commands)));
         return page.toString();
     }
 
-    private static void add(CommandSpec command, Map<String, SortedMap<String, String>> groups) {
+    /// Only commands without keys get a description, because a cluster can give them another meaning.
+    private static String section(SortedMap<String, CommandSpec> commands) {
+        var withKeys = new ArrayList<String>();
+        var rows = new StringBuilder();
+        commands.forEach((name, command) -> {
+            if (command.keys().isEmpty())
+                rows.append("| `%s` | %s |\n".formatted(name, command.summary()));
+            else
+                withKeys.add(name);
+        });
+        return (withKeys.isEmpty() ? "" : "\n" + code(withKeys) + "\n")
+                + (rows.isEmpty() ? "" : "\n| Command | Description |\n|---|---|\n" + rows);
+    }
+
+    private static void add(CommandSpec command,
+            Map<String, SortedMap<String, CommandSpec>> groups) {
         var group = command.group();
         var heading = HEADINGS.getOrDefault(group,
                 Character.toUpperCase(group.charAt(0)) + group.substring(1));
         groups.computeIfAbsent(heading, _ -> new TreeMap<>())
-                .put(command.name().replace('|', ' ').toUpperCase(Locale.ROOT), command.summary());
+                .put(command.name().replace('|', ' ').toUpperCase(Locale.ROOT), command);
     }
 }
