@@ -32,7 +32,7 @@ public final class MachineUpgrade {
     private final Map<NodeId, Integer> knownVersions = new HashMap<>();
     private final List<PendingWrite> requests = new ArrayList<>();
     private int proposed;
-    /// Whether this leader has announced the new version, or has found an announcement whose day was not over.
+    /// Whether this leader has announced the new version.
     private boolean isAnnounced;
 
     public MachineUpgrade(NodeId self, Machine machine, ClusterTime time, NodeContext context) {
@@ -111,10 +111,10 @@ public final class MachineUpgrade {
         }
     }
 
-    /// An announcement whose day ended without an upgrade does not count: the previous program may have run since then.
+    /// The announcement of an earlier leader does not count: the previous program may have run since.
     private void announce() {
-        if (announcement.isDue(time.stamp())) announcement.withdraw();
-        isAnnounced = announcement.isMade() || context
+        announcement.withdraw();
+        isAnnounced = context
                 .propose(Payload.upgrade(machine.version(), time.stampOf(machine.version())));
     }
 

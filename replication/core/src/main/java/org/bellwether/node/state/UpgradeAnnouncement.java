@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// [MaintenanceConfig#upgradeAfter], or earlier with a [org.bellwether.api.Command.Upgrade]. Until then the previous
 /// program can be started on every node again.
 ///
-/// Every node remembers the announcement, because it may become the leader. A node that was restarted may have to
-/// announce the rules again.
+/// Every node remembers the announcement, to show its end. Each new leader announces the rules again.
 final class UpgradeAnnouncement {
     private final long delayMillis;
     /// The time of the announcement, as [Stamp#elapsedMillis]; 0 if there is no announcement.
@@ -25,11 +24,11 @@ final class UpgradeAnnouncement {
         madeMillis = atMillis;
     }
 
-    boolean isMade() {
+    private boolean isMade() {
         return madeMillis > 0;
     }
 
-    /// A node runs the previous program.
+    /// A node runs the previous program, or may have done so.
     void withdraw() {
         madeMillis = 0;
     }

@@ -1,5 +1,7 @@
 package org.bellwether.node.state;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -126,8 +128,9 @@ public class MachineUpgradeTest {
         }
     }
 
-    @Test
-    void upgradeThatWasTakenBackGetsANewDay() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {20, 48})
+    void upgradeThatWasTakenBackGetsANewDay(int hoursLater) throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
         try (var cluster = new LocalCluster(folder, 1, LocalCluster.STEADY, maintenance)) {
             put(cluster.leader(), 0);
@@ -139,7 +142,7 @@ public class MachineUpgradeTest {
 
             var node = cluster.leader();
             node.stop();
-            cluster.moveWallClock(Duration.ofDays(2));
+            cluster.moveWallClock(Duration.ofHours(hoursLater));
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             cluster.start(node.self);
             long almostADay = cluster.wallMillis() + Duration.ofHours(23).toMillis();
