@@ -29,10 +29,11 @@ public final class FolderOwner implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FolderOwner.class);
     private static final String ROOT = "root";
     /// The names of docs/formats.md, also while [AtomicFile] writes them.
-    private static final Pattern NODE_FILES = Pattern.compile("log(\\.new|\\.before-recovery.*)?"
-            + "|(tables|audit|evidence|restoring|join\\.(nonce|reserved)|seat|removed|duplicate|listen"
-            + "|admin\\.password|(cluster-file|redis-options)\\.applied"
-            + "|ca\\.pem|node\\.(pid|token|http))(\\..*\\.part)?");
+    private static final Pattern NODE_FILES = Pattern
+            .compile("log(\\.new|\\.removed|\\.before-recovery.*)?"
+                    + "|(tables|audit|evidence|restoring|join\\.(nonce|reserved)|seat|removed|duplicate|listen"
+                    + "|copy|redis\\.sha256|admin\\.password|(cluster-file|redis-options)\\.applied"
+                    + "|ca\\.pem|node\\.(pid|token|http))(\\..*\\.part)?");
     /// Operators link these to other disks.
     private static final List<String> MOVABLE = List.of(DataFolder.LOG, Tables.FOLDER, "audit");
     private static final String OF_FILE_SYSTEM = "lost+found";

@@ -1,5 +1,6 @@
 package org.bellwether.tests.backup;
 
+import java.util.regex.Pattern;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -70,6 +71,23 @@ class FolderOwnerTest {
         var said = Typed.run(exit, all.toArray(String[]::new));
         assertEquals(List.of(), others(on), args[0]);
         return said;
+    }
+
+    @Test
+    void everyDocumentedFileIsHandedBack() throws IOException {
+        var table = Files.readString(Path.of("../docs/formats.md"))
+                .split("## The data directory", -1)[1].split("\n## ", -1)[0];
+        var name = Pattern.compile("`([^`/]+)[^`]*`");
+        var names = table.lines().filter(row -> row.startsWith("| `"))
+                .flatMap(row -> name.matcher(row.split("\\|", -1)[1]).results())
+                .map(found -> found.group(1)).toList();
+        assertTrue(names.contains("copy"), names::toString);
+        var empty = giveToService(Files.createDirectory(dir.resolve("empty")));
+        try (var _ = FolderOwner.keep(empty)) {
+            for (var each : names)
+                Files.createFile(empty.resolve(each));
+        }
+        assertEquals(List.of(), others(empty));
     }
 
     @Test
