@@ -1,4 +1,4 @@
-# Three nodes on one machine, to try Bellwether in containers. From this folder:
+# Three nodes on one machine, to try Bellwether in containers. From this directory:
 #
 #   docker compose up -d                            the nodes create the cluster within seconds
 #   docker compose cp n1:/data/admin.password .     the password of the user admin

@@ -23,9 +23,9 @@ import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
-/// The rules that must hold after every event (Raft, figure 3, and the table in ARCHITECTURE.md).
-/// They are checked from outside: from what goes to the disks, over the network and into the
-/// tables, and from what each node's Raft reports.
+/// The rules that must hold after every event (Raft, figure 3, ARCHITECTURE.md and
+/// `docs/replication.md`). They are checked from outside: from what goes to the disks, over the
+/// network and into the tables, and from what each node's Raft reports.
 ///
 /// This class keeps the one true history: the committed log, as the first node to commit each
 /// position had it. All nodes are compared with it.

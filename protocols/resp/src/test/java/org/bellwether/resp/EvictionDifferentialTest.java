@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Replays one seeded trace against Redis and against a node under each policy, and compares which
-/// classes of keys survive. It prints the figures of `docs/reference/eviction.md`.
+/// classes of keys survive. It prints their shares.
 @Tag("long")
 @Timeout(300)
 @NeedsRedis

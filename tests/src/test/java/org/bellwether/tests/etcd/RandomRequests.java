@@ -18,7 +18,7 @@ import org.bellwether.etcd.proto.WatchCreateRequest;
 import org.bellwether.etcd.store.EtcdTerms;
 
 /// Makes requests of etcd's services KV, Lease and Watch on a few keys, valid or not. They leave out
-/// the cases in `docs/coming-from-etcd.md` in which etcd is known to answer differently.
+/// the cases in `docs/reference/etcd.md` in which etcd is known to answer differently.
 final class RandomRequests {
     private static final byte[] LETTERS = {0, '/', 'a', 'b', -1};
     private static final int LEASES = 4;

@@ -23,7 +23,7 @@ import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the loops of the sockets answer `GET` (ADR 22). They parse the requests, and write the replies.
+/// Lets the loops of the sockets answer `GET`. They parse the requests, and write the replies.
 /// The node's loop confirms the reads of a turn together, and looks up their keys, because the tables
 /// have one thread. It creates no [RespRequest] and no reply.
 ///
