@@ -147,8 +147,8 @@ class InstallationTest {
         kubernetes.importReleasedImage("a32d54d2", "localhost/bellwether:0.3.0");
         try (var release = new HelmRelease(kubernetes, "released-chart")) {
             var shell = release.shell;
-            shell.run("git archive --prefix 0.3.0/ a32d54d2:packaging/chart | tar -x -C $K");
-            shell.run("helm install bellwether $K/0.3.0" + VALUES + WAIT);
+            shell.run("git archive --prefix 0.3.0/ a32d54d2:packaging | tar -x -C $K");
+            shell.run("helm install bellwether $K/0.3.0/chart" + VALUES + WAIT);
             release.awaitVoters(3);
             var cluster = release.clusterId();
             var upgrade = "helm upgrade bellwether packaging/chart" + VALUES;
