@@ -1,10 +1,7 @@
 package org.bellwether.server.rules;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Ack;
@@ -29,7 +26,6 @@ import org.bellwether.raft.Position;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.transport.Addressee;
 import org.bellwether.transport.BadFrameException;
-import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitRequest;
 
