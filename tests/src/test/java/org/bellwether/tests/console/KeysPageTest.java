@@ -1,5 +1,6 @@
 package org.bellwether.tests.console;
 
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -152,7 +153,8 @@ class KeysPageTest extends InBrowser {
     @Test
     void aKeyIsFoundByAPattern_andItsTtlIsEdited() throws Exception {
         // More keys than one request scans.
-        redis.eval("for i = 1, 9000 do redis.call('SET', 'session:' .. i, '') end");
+        redis.mset(IntStream.rangeClosed(1, 9_000).boxed()
+                .flatMap(i -> Stream.of("session:" + i, "")).toArray(String[]::new));
         redis.set("session:[z]:cart", "3 items");
         open("");
         browser.fill("search", "session:*");

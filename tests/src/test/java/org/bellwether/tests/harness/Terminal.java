@@ -1,5 +1,6 @@
 package org.bellwether.tests.harness;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
@@ -27,6 +28,8 @@ public final class Terminal implements AutoCloseable {
     private static final Pattern NODE = Pattern
             .compile("(?:[A-Z_]+=\\S+ )?(?:\\./)?bell (serve|dev)(?! add| failover| restart)\\b");
     private static final String END = "-- exit code ";
+    /// `bell dev failover` restarts three nodes, and itself allows a minute for each of its steps.
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(5);
 
     private final Path dir;
     private final int ports = Ports.row(5 * PORTS_PER_KIND + 1);
@@ -145,7 +148,7 @@ public final class Terminal implements AutoCloseable {
         // The first `echo` ends a last line without a newline.
         input.write(command + "\n_code=$?; echo; echo \"" + END + "$_code\"\n");
         input.flush();
-        Await.until(() -> command + "\n" + lines(), () -> lines().contains(END));
+        Await.within(COMMAND_TIMEOUT, () -> command + "\n" + lines(), () -> lines().contains(END));
         var said = lines();
         int end = said.lastIndexOf(END);
         return new Said(Integer.parseInt(said.substring(end + END.length()).strip()),
