@@ -34,7 +34,7 @@ public final class FaultyStorage extends ForwardingStorage {
     };
     /// Whether restored tables cannot be read back.
     public volatile boolean corruptsRestores;
-    volatile boolean lacksRoom;
+    public volatile boolean lacksRoom;
     volatile boolean refusedCommit;
     /// Number of calls of [#isCongested] after which commits succeed again; 0 for never.
     public int checksUntilRecovery;

@@ -41,7 +41,7 @@ public class ScriptExecutionTest {
     @TempDir
     Path folder;
 
-    static Bytes run(Bytes code, Draft draft) {
+    public static Bytes run(Bytes code, Draft draft) {
         long number = numberIn(draft.perform(new Read.Get(KEY)));
         var word = code.toUtf8();
         if (word.equals("read")) return digits(number);

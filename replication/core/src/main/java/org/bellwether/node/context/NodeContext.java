@@ -26,10 +26,10 @@ public interface NodeContext {
     void handle(Event event);
 
     /// Appends a marker, which is an entry without writes of clients. This succeeds only if the
-    /// node leads, the log and the storage have space, and no slow write is running. The caller
+    /// node leads and accepts entries. One marker can wait for the end of a slow write. The caller
     /// checks [#logHasRoom] first.
     ///
-    /// @return whether the entry was appended
+    /// @return whether the marker was accepted
     boolean propose(byte[] marker);
 
     /// Works like [#propose], for an entry that sets the cluster's clocks and removes those of the

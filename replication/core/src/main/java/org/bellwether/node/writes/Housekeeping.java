@@ -86,7 +86,8 @@ final class Housekeeping implements Eviction.LogEnd {
         if (marker == null && rowKeys == null) return false;
         executor.yieldLoop();
         if (rowKeys != null) appendRemoval(term.stamp(), rowKeys);
-        if (marker != null && space.hasRoom()) log.appendMarker(raft, marker);
+        // The marker was accepted and is not proposed again, so it may use the reserved space.
+        if (marker != null && space.fitsIntoLog(marker.length)) log.appendMarker(raft, marker);
         return true;
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.node.state;
 
+import org.bellwether.node.ScriptExecutionTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
@@ -182,6 +183,28 @@ public class MachineUpgradeTest {
             for (var node : List.copyOf(cluster.nodes()))
                 restart(cluster, node);
             awaitVersion(cluster, RulesVersion.NEWEST + 1);
+        }
+    }
+
+    @Test
+    void upgradeFollowsASlowWriteDuringWhichTheTablesFillUp() throws Exception {
+        var maintenance = MaintenanceConfig.DEFAULT.withUpgradeAfter(Duration.ofMillis(500));
+        try (var cluster = new LocalCluster(folder, 1, LocalCluster.STEADY, maintenance)) {
+            put(cluster.leader(), 0);
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
+            restart(cluster, cluster.leader());
+            var node = cluster.leader();
+            node.node.runScripts((code, draft) -> {
+                node.storage.lacksRoom = false;
+                var output = ScriptExecutionTest.run(code, draft);
+                node.storage.lacksRoom = true;
+                return output;
+            });
+
+            await("the upgrade", () -> {
+                ScriptExecutionTest.send(node, "slow").join();
+                return node.metadata().version() > RulesVersion.NEWEST;
+            });
         }
     }
 }
