@@ -51,7 +51,9 @@ enum ClientKind {
         if (scenario == null && isNewest && Math.floorMod(seed, MIXED_SEEDS) == 17) {
             kinds.addAll(List.of(CACHE, TRANSACTIONS, JOBS));
         } else if (Math.floorMod(seed, CACHE_SEEDS) == 3) {
-            kinds.add(CACHE);
+            // These clients wait for no reply, so they can overload a slow cluster for good. The
+            // zone drill demands progress while its clients run.
+            if (!plan.has(Scenario.Option.ZONES)) kinds.add(CACHE);
         } else {
             if (Math.floorMod(seed, FAILOVER_SEEDS) == 0) kinds.add(FAILOVER);
             if (isNewest && Math.floorMod(seed, TXN_SEEDS) == 2)
