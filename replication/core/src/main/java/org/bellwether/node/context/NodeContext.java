@@ -26,8 +26,8 @@ public interface NodeContext {
     void handle(Event event);
 
     /// Appends a marker, which is an entry without writes of clients. This succeeds only if the
-    /// node leads and accepts entries. One marker can wait for the end of a slow write. The caller
-    /// checks [#logHasRoom] first.
+    /// node leads and accepts entries, and the marker fits into the log. One marker can wait for the
+    /// end of a slow write. The caller checks [#logHasRoom] first.
     ///
     /// @return whether the marker was accepted
     boolean propose(byte[] marker);

@@ -1,8 +1,5 @@
 package org.bellwether.node.state;
 
-import org.bellwether.node.ScriptExecutionTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,10 +18,13 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.ScriptExecutionTest;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// In a cluster with two program versions, the newer state machine version is activated once every
 /// node supports it. It then stays active.
