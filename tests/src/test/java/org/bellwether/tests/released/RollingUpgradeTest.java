@@ -234,6 +234,19 @@ class RollingUpgradeTest {
     }
 
     @Test
+    void upgradeFailsWhileTheLeaderIsOlderThanAnotherNode() {
+        create(OldRelease.V0_3_0);
+        Typed.run(Exit.OK, "upgrade", "--node", http(1), "--timeout", "30s");
+        restart(2, BellProcess::start);
+        transferTo(1);
+        for (int node : NODES) {
+            Await.until("the refusal", () -> Typed.run("upgrade", "--node", http(node))
+                    .contains("is the leader, and runs an older binary"));
+        }
+        Typed.run(Exit.NO, "upgrade", "--node", http(2), "--timeout", "30s");
+    }
+
+    @Test
     void statusAdvisesTheUpgradeBeforeASettingThatNeedsIt() {
         create(OldRelease.V0_3_0);
         restart(1, BellProcess::start);
