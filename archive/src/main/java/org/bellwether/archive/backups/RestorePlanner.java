@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.ClusterArchive.Defect;
 import org.bellwether.archive.backups.format.DamagedObjectException;
 import org.bellwether.archive.backups.format.WrongKeyException;
 import org.bellwether.storage.TableFormat;
@@ -25,7 +26,7 @@ final class RestorePlanner {
     private final ArchiveListing all;
     private final long atMillis;
     /// The defects of unreadable objects, by their names.
-    private final SequencedMap<String, String> defects = new LinkedHashMap<>();
+    private final SequencedMap<String, Defect> defects = new LinkedHashMap<>();
     private final Set<ArchiveObject> intact = new HashSet<>();
 
     /// @param head of the backup with which the chain begins
@@ -46,7 +47,7 @@ final class RestorePlanner {
             try {
                 return new Plan(chain, archive.headOf(chain.base()));
             } catch (DamagedObjectException | WrongKeyException unreadable) {
-                avoid(chain.base(), String.valueOf(unreadable.getMessage()));
+                avoid(chain.base(), Defect.of(unreadable));
             }
         }
     }
@@ -70,33 +71,40 @@ final class RestorePlanner {
         return defect == null;
     }
 
-    private void avoid(ArchiveObject object, String defect) throws IOException {
+    private void avoid(ArchiveObject object, Defect defect) throws IOException {
         defects.put(object.name(), defect);
         if (defects.size() >= UNREADABLE_MAX)
-            throw new IOException(defects.size() + " objects are unreadable: " + defect);
+            throw new IOException(defects.size() + " objects are unreadable: " + defect.message());
     }
 
     List<String> defects() {
-        return List.copyOf(defects.values());
+        return defects.values().stream().map(Defect::message).toList();
     }
 
     private String explainFailure() throws IOException {
         var listing = usable();
         var closest = listing.chainTowards(atMillis);
-        if (!defects.isEmpty()) return defects.firstEntry().getValue() + advice();
+        if (!defects.isEmpty()) return explain(defects.firstEntry().getValue());
         if (listing.newest() == null)
             return "the cluster has no full backup there, so nothing can be restored";
         if (closest != null && atMillis == ArchiveListing.NEWEST) {
             return "the backups go on until %s, but the log after entry %d is missing"
                     .formatted(Instant.ofEpochMilli(all.end().millis()), closest.lastIndex())
-                    + advice();
+                    + "\n" + advice();
         }
         var message = "it has no state of " + Instant.ofEpochMilli(atMillis) + ", only of "
                 + listing.spans().stream().map(Object::toString).collect(Collectors.joining(", "));
         if (closest == null) return message;
         return message + (closest.lastIndex() < all.end().index()
-                ? advice()
+                ? "\n" + advice()
                 : ". Omit --at for the latest");
+    }
+
+    /// The right key comes before the advice of an earlier time, which gives up writes.
+    private String explain(Defect defect) throws IOException {
+        if (!defect.needsOtherKey()) return defect.message() + "\n" + advice();
+        return defect.message() + "\nrestore with the --key-file of that time, if there was one"
+                + "\nif you cannot: " + advice();
     }
 
     /// Reads all objects of the time that it names, so that the operator's next command succeeds.
@@ -104,8 +112,8 @@ final class RestorePlanner {
         var chain = usable().chainTowards(atMillis);
         while (chain != null && !verifyAll(chain))
             chain = usable().chainTowards(atMillis);
-        if (chain == null) return "\nno earlier point in time can be restored";
-        return "\nto restore the last point in time that works, without the writes after it,"
+        if (chain == null) return "no earlier point in time can be restored";
+        return "to restore the last point in time that works, without the writes after it,"
                 + " repeat the command with --at "
                 + Instant.ofEpochMilli(Math.min(atMillis, chain.untilMillis()));
     }

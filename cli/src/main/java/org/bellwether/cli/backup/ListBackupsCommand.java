@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.api.ClusterId;
 import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.ClusterArchive.Defect;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
@@ -27,6 +30,9 @@ import picocli.CommandLine.Option;
                 "Lists verified backups, restorable time ranges and gaps.",
                 "This machine needs access to the backup location. Exits with 1 if the latest state cannot be restored, or an object is corrupt."})
 final class ListBackupsCommand implements Runnable {
+    private static final String NEW_CHAIN = "\nif the cluster still runs, `bell backups now`"
+            + " begins a new chain";
+
     @Option(names = "--from", paramLabel = "LOCATION",
             description = "Read this directory or s3:// URL, without contacting a node (default: the schedule's location).")
     private @Nullable String from;
@@ -70,24 +76,43 @@ final class ListBackupsCommand implements Runnable {
                 if (wanted.isEmpty() || wanted.equals(cluster.toString())) isEmpty = false;
                 System.out.println("cluster " + cluster);
                 print(listing);
-                var unreadable = verifies ? verify(archive, listing) : Set.<String>of();
-                var usable = listing.forRestore(unreadable);
+                var unreadable = verifies ? verify(archive, listing) : Map.<String, Defect>of();
+                var usable = listing.forRestore(unreadable.keySet());
                 usable.spans().forEach(span -> System.out.println("can be restored: " + span));
                 usable.gaps().forEach(gap -> System.out.println("gap: " + gap));
-                if (usable.chainFor(ArchiveListing.NEWEST) == null)
-                    problems.add("the newest state of cluster " + cluster + " cannot be restored");
-                else if (!unreadable.isEmpty())
-                    problems.add("cluster " + cluster + " has unreadable objects");
+                problems.addAll(problemsOf(cluster, listing, unreadable));
             }
             if (isEmpty)
                 problems.add(location + " has no backups"
-                        + (wanted.isEmpty() ? "" : " of this cluster"));
-            if (problems.isEmpty()) return;
-            problems.add("if the cluster still runs, `bell backups now` begins a new chain");
-            throw new Failure(Exit.NO, String.join("\n", problems));
+                        + (wanted.isEmpty() ? "" : " of this cluster") + NEW_CHAIN);
+            if (!problems.isEmpty()) throw new Failure(Exit.NO, String.join("\n", problems));
         } catch (IOException failed) {
             throw new Failure(Exit.UNAVAILABLE, String.valueOf(failed.getMessage()));
         }
+    }
+
+    private static List<String> problemsOf(ClusterId cluster, ArchiveListing listing,
+            Map<String, Defect> unreadable) {
+        var corrupt = new HashMap<>(unreadable);
+        boolean hasOtherKeys = corrupt.values().removeIf(Defect::needsOtherKey);
+        var problems = new ArrayList<String>();
+        if (hasOtherKeys) {
+            problems.add("cluster " + cluster + " has objects with another key or none;"
+                    + " verify them with the --key-file of their time, if there was one");
+        }
+        var newest = "the newest state of cluster " + cluster;
+        if (!restoresNewest(listing, corrupt)) {
+            problems.add(newest + " cannot be restored" + NEW_CHAIN);
+            return problems;
+        }
+        if (!restoresNewest(listing, unreadable)) problems.add(newest + " needs those objects");
+        if (!corrupt.isEmpty())
+            problems.add("cluster " + cluster + " has corrupt objects" + NEW_CHAIN);
+        return problems;
+    }
+
+    private static boolean restoresNewest(ArchiveListing listing, Map<String, Defect> without) {
+        return listing.forRestore(without.keySet()).chainFor(ArchiveListing.NEWEST) != null;
     }
 
     private @Nullable ArchiveKey readKey() {
@@ -100,18 +125,18 @@ final class ListBackupsCommand implements Runnable {
         }
     }
 
-    /// Prints the defects of the unreadable objects, and returns their names.
-    private static Set<String> verify(ClusterArchive archive, ArchiveListing listing)
+    /// Prints the defects of the unreadable objects, and returns them by name.
+    private static Map<String, Defect> verify(ClusterArchive archive, ArchiveListing listing)
             throws IOException {
         var objects = new ArrayList<ArchiveObject>(listing.checked());
         objects.addAll(listing.unchecked());
         objects.addAll(listing.parts());
-        var unreadable = new HashSet<String>();
+        var unreadable = new HashMap<String, Defect>();
         for (var object : objects) {
             var defect = archive.defectOf(object);
             if (defect == null) continue;
-            System.out.println(defect);
-            unreadable.add(object.name());
+            System.out.println(defect.message());
+            unreadable.put(object.name(), defect);
         }
         System.out.println(
                 "verified: %d objects, %d unreadable".formatted(objects.size(), unreadable.size()));

@@ -2,6 +2,7 @@ package org.bellwether.tests.backup;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.bellwether.archive.backups.format.ArchiveListing;
@@ -131,6 +133,29 @@ class DamagedArchiveTest extends SingleNodeFixture {
 
         harm(objects(FULL).getFirst(), Harm.TRUNCATE);
         assertSays("no earlier point in time", restore(Exit.USAGE, ""));
+    }
+
+    @Test
+    void objectsWithAnotherKeyAreNotTakenForLost() throws Exception {
+        var key = "--key-file " + Files.writeString(dir.resolve("key"), "k".repeat(32));
+        try (var _ = start(1 << 30)) {
+            schedule("--log-every 1h");
+            write("plain");
+            schedule("--log-every 1h " + key);
+            write("encrypted");
+        }
+        assertSays("with the --key-file of that time", restore(Exit.USAGE, ""));
+        assertSays(", 2 keys", restore(Exit.OK, key));
+
+        var verify = "backups list --from " + dir.resolve("backups") + " --verify";
+        for (var option : List.of("", " " + key)) {
+            var said = bell(Exit.NO, verify + option);
+            assertSays("with the --key-file of their time", said);
+            assertEquals(option.isEmpty(), said.contains("the newest state"), said);
+            assertFalse(said.contains("bell backups now"), said);
+        }
+        harm(objects(FULL).getLast(), Harm.TRUNCATE);
+        assertSays("bell backups now", bell(Exit.NO, verify + " " + key));
     }
 
     @Test
