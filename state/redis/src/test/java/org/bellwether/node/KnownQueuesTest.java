@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests what three nodes know of their queues, and that eviction spares these.
@@ -237,6 +238,17 @@ class KnownQueuesTest {
         awaitOnlyKeys("schedule");
     }
 
+    @ParameterizedTest
+    @CsvSource({"6, NONE", "7, REDELIVERY"})
+    void sortedSetShowsItsProtectionBeforeItsFirstJob(int version, String protection)
+            throws Exception {
+        start(version);
+        set(Setting.REDELIVER_PREFIXES, "retry");
+        run("ZPOPMIN retry");
+        var listed = assertInstanceOf(QueueReport.Listed.class, report(cluster.leader()));
+        assertEquals("retry zset 0 0 0 " + protection, lineOf(listed.queues().getFirst()));
+    }
+
     @Test
     void beforeTheUpgradeNothingIsStoredOrSent_andPrefixesProtectSortedSets() throws Exception {
         start(RulesVersion.V6);
@@ -245,7 +257,7 @@ class KnownQueuesTest {
         assertEquals(1, assertInstanceOf(QueueReport.Listed.class, report(cluster.leader()))
                 .queues().size());
         assertTrue(assertInstanceOf(QueueReport.Unavailable.class, report(cluster.replica())).why()
-                .contains("bell upgrade"));
+                .contains("until `bell upgrade`, only the leader"));
         evictAllThatMayGo();
         awaitOnlyKeys("q:list", "q:zset");
         assertEquals(0, storedNotes());

@@ -184,20 +184,23 @@ final class KnownQueue {
                 || stored.isPopped() != isPopped || stored.takes() != takes;
     }
 
-    QueueFigures figures(QueuePrefixes settings, long nowMillis) {
+    QueueFigures figures(QueuePrefixes settings, boolean redeliversSortedSets, long nowMillis) {
         double seconds = Math.max(1, (nowMillis - rateStart.atMillis) / 1000.0);
         long workerMillis = waiting > 0 ? nowMillis : Math.max(lastSeenMillis, addedMillis);
         return new QueueFigures(key.database(), key.key(), type.redisName(), length, waiting, pops,
                 (pops - rateStart.pops) / seconds,
                 pops == 0 ? null : Duration.ofMillis(nowMillis - lastPopMillis),
                 Duration.ofMillis(Math.max(0, nowMillis - workerMillis)), redelivered,
-                Arrays.stream(lengths).boxed().toList(), protection(settings, nowMillis),
+                Arrays.stream(lengths).boxed().toList(),
+                protection(settings, redeliversSortedSets, nowMillis),
                 isEstablished(), expectsWorkers(), isSchedule());
     }
 
-    private Protection protection(QueuePrefixes settings, long nowMillis) {
+    private Protection protection(QueuePrefixes settings, boolean redeliversSortedSets,
+            long nowMillis) {
         if (isRecorded || isWakeUpKey) return Protection.LIBRARY;
         if (settings.exclude(key.key())) return Protection.EXCLUDED;
+        if (type == ValueType.ZSET && !redeliversSortedSets) return Protection.NONE;
         return settings.cover(key.key()) && !escapesRedelivery && nowMillis >= overLimitUntilMillis
                 ? Protection.REDELIVERY
                 : Protection.NONE;

@@ -34,10 +34,12 @@ final class QueueQuestions {
         var leader = raft == null ? null : raft.leader();
         if (raft == null || leader == null) {
             done.accept(new QueueReport.Unavailable("this node knows no leader"));
-        } else if (parts.state().machine().version() < RulesVersion.V5
-                || !raft.leads() && !parts.isUpgraded()) {
+        } else if (parts.state().machine().version() < RulesVersion.V5) {
             done.accept(new QueueReport.Unavailable("the cluster's upgrade is not finished: once"
                     + " every node runs the new program, run `bell upgrade`"));
+        } else if (!raft.leads() && !parts.isUpgraded()) {
+            done.accept(new QueueReport.Unavailable(
+                    "until `bell upgrade`, only the leader shows queues, if it runs the new binary"));
         } else if (open.size() >= OPEN_MAX) {
             done.accept(
                     new QueueReport.Unavailable("too many requests for the queues are waiting"));

@@ -37,7 +37,8 @@ final class QueueSurvey {
         this.parts = parts;
         this.questions = questions;
         this.start = new Position(raft.term(), raft.last().index());
-        this.table = new QueueTable(() -> parts.state().machine().catalog().queues());
+        this.table = new QueueTable(() -> parts.state().machine().catalog().queues(),
+                parts::isUpgraded);
         this.background = new BackgroundThread(parts.platform().urgent(), parts.platform().loop(),
                 parts.context());
         this.lastReadNanos = parts.nanoTime();

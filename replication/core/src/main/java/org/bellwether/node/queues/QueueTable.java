@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.bellwether.api.Bytes;
@@ -36,6 +37,7 @@ final class QueueTable {
     private static final int ENTRY_NOTES_MAX = 64;
 
     private final Supplier<QueuePrefixes> settings;
+    private final BooleanSupplier redeliversSortedSets;
     private final Map<Location, KnownQueue> queues = new LinkedHashMap<>();
     /// The keys whose notes must be written or deleted.
     private final SequencedSet<Location> unsaved = new LinkedHashSet<>();
@@ -45,8 +47,9 @@ final class QueueTable {
     private int earlyNotes;
     private long nowMillis;
 
-    QueueTable(Supplier<QueuePrefixes> settings) {
+    QueueTable(Supplier<QueuePrefixes> settings, BooleanSupplier redeliversSortedSets) {
         this.settings = settings;
+        this.redeliversSortedSets = redeliversSortedSets;
     }
 
     /// Sets the clock, so that writes need not read one.
@@ -163,7 +166,8 @@ final class QueueTable {
         for (var queue : ranking) {
             reportBytes += queue.bytes();
             if (reportBytes > bytesMax) break;
-            figures.add(queue.figures(settings.get(), nowMillis));
+            figures.add(
+                    queue.figures(settings.get(), redeliversSortedSets.getAsBoolean(), nowMillis));
         }
         return new QueueReport.Listed(figures, ranking.size() - figures.size());
     }

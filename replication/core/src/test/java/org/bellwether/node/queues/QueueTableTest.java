@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Tests which queues a leader keeps, on a clock that the test sets.
 class QueueTableTest {
     private final QueueTable table = new QueueTable(
-            () -> new QueuePrefixes(false, List.of(Bytes.utf8("covered")), List.of()));
+            () -> new QueuePrefixes(false, List.of(Bytes.utf8("covered")), List.of()), () -> true);
 
     private static Location key(String name) {
         return new Location(0, Bytes.utf8(name));
@@ -83,7 +83,7 @@ class QueueTableTest {
         table.onPoll(new Poll(key("priority"), ValueType.ZSET, Poll.Form.POP), true);
         table.onPoll(new Poll(key("schedule"), ValueType.ZSET, Poll.Form.DUE_SCORES), true);
         surveyAt(Duration.ofMinutes(2));
-        var next = new QueueTable(() -> QueuePrefixes.NONE);
+        var next = new QueueTable(() -> QueuePrefixes.NONE, () -> true);
         for (var queue : table.all()) {
             table.onTake(new Take(queue.key, ValueType.ZSET, 1, Take.Fate.UNKEPT), true);
             next.inherit(queue.key, QueueNote.decode(queue.note().encode()));
