@@ -40,7 +40,7 @@ final class LogSanitizer {
             if (cause instanceof CertificateException) return String.valueOf(cause.getMessage());
         return failed instanceof SSLException && !(failed instanceof NotSslRecordException)
                 ? printable(String.valueOf(failed.getMessage()))
-                : "the other side does not use it";
+                : "the connection broke, or the other side does not use it";
     }
 
     static String describe(Throwable root) {
