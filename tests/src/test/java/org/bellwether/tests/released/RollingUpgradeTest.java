@@ -131,7 +131,8 @@ class RollingUpgradeTest {
     /// Each node leads in turn, while one, two and all of them have today's program, and on
     /// the way back.
     @ParameterizedTest
-    @CsvSource({"V0_2_0, rocksdb", "V0_2_0, memory", "V0_3_0, rocksdb", "V0_3_0, memory"})
+    @CsvSource({"V0_2_0, rocksdb", "V0_2_0, memory", "V0_3_0, rocksdb", "V0_3_0, memory",
+            "V0_4_0, rocksdb"})
     void leasesHistoryAndIdempotencyKeysWorkInAMixedCluster(OldRelease release, String storage) {
         create(release, "--storage", storage);
         var application = new CoordinatingApplication(node -> address(node, 0));
