@@ -24,8 +24,8 @@ import org.bellwether.api.Watch;
 /// up to its newest one, so that a log has the same effect everywhere. A new version comes into
 /// effect through a log entry, when all nodes support it. A new cluster starts with the newest.
 ///
-/// All versions up to 7 are released, and never change. A new format of the log or of a row needs
-/// version 8.
+/// All versions up to 7 are released, and never change. A new format of the log or of a row
+/// belongs to version 8, which may change until it is released.
 public final class RulesVersion {
     /// The typed commands on strings, and the changes of the membership.
     public static final int V1 = 1;
@@ -44,8 +44,10 @@ public final class RulesVersion {
     /// came and went. Sorted sets, scripts and transactions have redelivery. Release 0.4.0 has
     /// this version.
     public static final int V7 = 7;
+    /// The reads and writes of one connection travel to the leader as a sequence, with one receipt.
+    public static final int V8 = 8;
     /// The newest version that this program applies.
-    public static final int NEWEST = V7;
+    public static final int NEWEST = V8;
 
     private RulesVersion() {}
 
