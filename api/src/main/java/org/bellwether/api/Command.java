@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// A change to the stored data or to the cluster. Every node applies all commands in the same order.
 public sealed interface Command extends StoreRequest
         permits Command.Plain, Command.Transaction, Command.Program, Command.Change, Upload,
-        ScriptEdit, SettingsEdit, NoteEdit, Txn, LeaseEdit, Once, KeepHistory, Adopt {
+        ScriptEdit, SettingsEdit, NoteEdit, Txn, LeaseEdit, Once, KeepHistory, Adopt, Sequence {
     /// Whether this command is applied no matter what is stored, and returns no stored value.
     default boolean isUnconditional() {
         return false;

@@ -192,6 +192,27 @@ public sealed interface Result {
         }
     }
 
+    /// The result of a [Sequence]. The steps without an outcome have had no effect.
+    ///
+    /// @param outcomes     of its first steps, or of all; each is applied or refused
+    /// @param declinesNext whether the next step must be sent by itself, because it is slow or
+    ///                     large, or lacks space. Otherwise it can begin another sequence
+    /// @param hasChanged   whether any step has changed data or published a message
+    record Performed(List<Outcome> outcomes, boolean declinesNext,
+            boolean hasChanged) implements Result {
+        /// The leader has declined the first step.
+        public static final Performed NOTHING = new Performed(List.of(), true, false);
+
+        public Performed {
+            outcomes = List.copyOf(outcomes);
+        }
+
+        @Override
+        public long valueBytes() {
+            return new Steps(outcomes).valueBytes();
+        }
+    }
+
     /// Keys in the order of a read, or those that a write has replaced.
     ///
     /// @param groups see [RangeRead.Grouping]; each ends with the separator

@@ -35,7 +35,9 @@ public enum Capability {
     /// A watch notices a key that was created and deleted again.
     STRICT_WATCHES,
     /// A transaction can list keys.
-    SCANS_IN_TRANSACTIONS;
+    SCANS_IN_TRANSACTIONS,
+    /// The reads and writes of a connection can share a commit.
+    SEQUENCES;
 
     public boolean isIn(KeyValueStore cluster) {
         return switch (this) {
@@ -47,6 +49,7 @@ public enum Capability {
                 cluster.cluster().rules().version() >= RulesVersion.V6;
             case STRICT_WATCHES, SCANS_IN_TRANSACTIONS ->
                 cluster.cluster().rules().version() >= RulesVersion.V7;
+            case SEQUENCES -> cluster.cluster().rules().version() >= RulesVersion.V8;
         };
     }
 

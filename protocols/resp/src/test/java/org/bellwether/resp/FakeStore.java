@@ -109,7 +109,7 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     boolean refusesScripts;
     /// What [#executesOnLeader] returns. It does not change how this store performs writes.
     boolean claimsVersion5;
-    /// Whether it reports the newest rules, and executes transactions as a leader does.
+    /// Whether it reports version 7 of the rules, and executes transactions as a leader does.
     boolean hasStrictWatches;
     ProgramRunner programs = (code, _) -> code;
     /// Called with each new version of the security settings.
@@ -382,7 +382,7 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
                     Set.of()));
         }
         var leader = leader();
-        int version = hasStrictWatches ? RulesVersion.NEWEST : 0;
+        int version = hasStrictWatches ? RulesVersion.V7 : 0;
         return new ClusterView(new ClusterId(new UUID(7, 9)), 3,
                 leader == null ? null : leader.id(), 5, false,
                 members, toldAgo, List.of(), new ClusterView.Rules(version, version, null));

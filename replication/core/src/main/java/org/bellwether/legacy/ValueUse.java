@@ -11,6 +11,7 @@ import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Once;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
@@ -59,7 +60,7 @@ record ValueUse(Location key, @Nullable Location source, long added, long reache
                 uses.add(copied(database, rename.from(), rename.to()));
                 uses.add(deleted(database, rename.from()));
             }
-            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Once _ ->
+            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Once _, Sequence _ ->
                 throw new IllegalStateException("a part contains other requests");
             case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _, SettingsEdit _, NoteEdit _, Txn _, LeaseEdit _, KeepHistory _, Adopt _ ->
                 {

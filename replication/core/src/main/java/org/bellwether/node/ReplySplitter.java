@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
 import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
@@ -96,15 +97,20 @@ final class ReplySplitter {
             }
             if (size > outcomeBytesMax) {
                 sent = dropped(outcome, size, "it is over the limit of " + outcomeBytesMax);
+                size = PeerCodec.bytesOf(sent);
             } else if (size > SHORT_OUTCOME_BYTES && bytes + size > roomBytes) {
                 sent = dropped(outcome, size, "too many replies wait for other nodes");
+                size = PeerCodec.bytesOf(sent);
             }
-            bytes += sent instanceof Outcome.Unknown ? PeerCodec.bytesOf(sent) : size;
+            bytes += size;
             return sent;
         }
     }
 
     private static Outcome dropped(Outcome outcome, long bytes, String reason) {
+        if (outcome instanceof Outcome.Applied(Result.Performed steps, var at)
+                && !steps.hasChanged())
+            return new Outcome.Applied(Result.Performed.NOTHING, at);
         return new Outcome.Unknown(
                 "the leader has %s the write, but dropped its reply of %d bytes: %s"
                         .formatted(outcome instanceof Outcome.Applied ? "applied" : "answered",

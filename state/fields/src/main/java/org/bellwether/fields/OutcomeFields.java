@@ -45,6 +45,7 @@ public final class OutcomeFields {
     private static final int BRANCH = 19;
     private static final int LEASED = 20;
     private static final int CHANGES = 21;
+    private static final int PERFORMED = 22;
 
     private static final int CONDITION_FAILED = 1;
     private static final int OVER_LIMIT = 2;
@@ -103,10 +104,10 @@ public final class OutcomeFields {
         return read(in, Inside.OUTCOME);
     }
 
-    /// The context of a result. A batch never contains a batch, and a transaction is never part of another result.
-    /// Such input is refused, so that the depth of recursion is limited.
+    /// The context of a result. A batch never contains a batch, and only a sequence contains a
+    /// transaction. Other input is refused, so that the depth of recursion is limited.
     private enum Inside {
-        OUTCOME, REPLICATED, STEPS, BATCH
+        OUTCOME, REPLICATED, SEQUENCE, STEPS, BATCH
     }
 
     private static Outcome read(FieldReader in, Inside inside) {
@@ -187,6 +188,12 @@ public final class OutcomeFields {
                 out.u8(CHANGES).i32(events.size());
                 events.forEach(each -> ItemFields.write(out, each));
                 ItemFields.write(out, through);
+            }
+            case Result.Performed(var outcomes, boolean declinesNext, boolean hasChanged) -> {
+                out.u8(PERFORMED).i32(outcomes.size());
+                for (var outcome : outcomes)
+                    write(out, outcome);
+                out.bool(declinesNext).bool(hasChanged);
             }
             case Result.Steps(var outcomes) -> {
                 out.u8(STEPS).i32(outcomes.size());
@@ -272,8 +279,15 @@ public final class OutcomeFields {
                 new Result.Leased(in.i64(), in.i64(), in.i64(), in.list(4, "keys", in::bytes));
             case CHANGES -> new Result.Changes(in.list(4, "events", () -> ItemFields.readEvent(in)),
                     ItemFields.readPosition(in));
-            case STEPS -> {
+            case PERFORMED -> {
                 if (inside != Inside.OUTCOME && inside != Inside.REPLICATED)
+                    throw new IllegalArgumentException("a sequence within something else");
+                yield new Result.Performed(
+                        in.list(BYTES_MIN, "steps", () -> read(in, Inside.SEQUENCE)), in.bool(),
+                        in.bool());
+            }
+            case STEPS -> {
+                if (inside == Inside.STEPS || inside == Inside.BATCH)
                     throw new IllegalArgumentException("a transaction within something else");
                 yield new Result.Steps(in.list(BYTES_MIN, "steps", () -> read(in, Inside.STEPS)));
             }

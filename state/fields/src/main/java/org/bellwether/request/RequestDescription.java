@@ -12,6 +12,7 @@ import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Once;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreRequest;
@@ -54,6 +55,10 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
             case NoteEdit edit -> {
                 parts.accept(new RequestPart(database, edit));
                 for (var step : edit.steps())
+                    add(database, step, parts);
+            }
+            case Sequence sequence -> {
+                for (var step : sequence.steps())
                     add(database, step, parts);
             }
             case Once(var _, var command) -> add(database, command, parts);
@@ -112,6 +117,7 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
         return switch (command) {
             case Command.InDatabase it -> partCount(it.command());
             case Command.Batch batch -> batch.commands().size();
+            case Sequence sequence -> sequence.steps().size();
             case Command.AnyCall call -> call.storeCall().arguments().size();
             case Command.Transaction it when it.steps().size() > Limits.RESP_ARGUMENTS_MAX ->
                 it.steps().size();

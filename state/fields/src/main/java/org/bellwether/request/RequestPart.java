@@ -16,6 +16,7 @@ import org.bellwether.api.Once;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
@@ -69,7 +70,7 @@ public record RequestPart(int database, StoreRequest request) {
             case Command.Change _, Command.Program _, Read.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, NoteEdit _ ->
                 KeyUse.NONE;
             case Txn _, LeaseEdit _, KeepHistory _, Adopt _, RangeRead _, ChangesRead _ -> KeyUse.NONE;
-            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _, Once _ ->
+            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _, Once _, Sequence _ ->
                 throw new IllegalStateException("a part contains other requests");
         };
     }

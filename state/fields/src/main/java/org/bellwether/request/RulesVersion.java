@@ -13,6 +13,7 @@ import org.bellwether.api.Once;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreRequest;
@@ -77,6 +78,7 @@ public final class RulesVersion {
             case Read.Program _, Read.ScanDatabase _ -> V4;
             case Txn _, LeaseEdit _, Once _, KeepHistory _, Adopt _, Read.Fetch _ -> V5;
             case RangeRead _, ChangesRead _ -> V5;
+            case Sequence _ -> V8;
             case Command.StopProgram _, ScriptEdit _, NoteEdit _ -> V5;
             case SettingsEdit(var values) ->
                 values.keySet().stream().mapToInt(RulesVersion::neededBy).max().orElse(V5);

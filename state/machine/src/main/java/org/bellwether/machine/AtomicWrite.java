@@ -21,6 +21,7 @@ import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Txn;
@@ -154,8 +155,8 @@ final class AtomicWrite implements Draft {
             case ScriptEdit edit -> change(edit, CommandExecutor::editScripts);
             case SettingsEdit edit -> change(edit, CommandExecutor::editSettings);
             case KeepHistory keep -> change(keep, CommandExecutor::keepHistory);
-            case Command.Change _ ->
-                throw new IllegalArgumentException("not a command for the tables: " + command);
+            case Command.Change _, Sequence _ ->
+                throw new IllegalArgumentException("not an atomic write: " + command);
         };
     }
 

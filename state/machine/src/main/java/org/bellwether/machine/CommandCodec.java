@@ -20,9 +20,11 @@ import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
+import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 import org.bellwether.fields.FieldReader;
@@ -85,6 +87,7 @@ public final class CommandCodec {
     private static final int ADOPT = 68;
     private static final int JOIN_AS_STANDBY = 69;
     private static final int PLACE = 70;
+    private static final int SEQUENCE = 71;
 
     private static final int ALWAYS = 0;
     private static final int ABSENT = 1;
@@ -139,14 +142,10 @@ public final class CommandCodec {
                 into.u8(TRANSACTION).i32(watches.size());
                 for (var watch : watches)
                     ItemFields.write(into, watch);
-                into.i32(steps.size());
-                for (var step : steps) {
-                    switch (step) {
-                        case Command.Plain plain -> writePlain(plain, into);
-                        case Read.Plain read -> write(read, into);
-                    }
-                }
+                writeSteps(steps, into);
             }
+            case Sequence(var steps, int replyBytesMax) ->
+                writeSteps(steps, into.u8(SEQUENCE)).i32(replyBytesMax);
             case Upload.Piece(var id, int offset, var content) ->
                 into.u8(UPLOAD_PIECE).uuid(id).i32(offset).bytes(content);
             case Upload.Finish(var id, int length, int database, var put) ->
@@ -242,6 +241,17 @@ public final class CommandCodec {
         }
     }
 
+    private static FieldWriter writeSteps(List<? extends StoreRequest> steps, FieldWriter into) {
+        into.i32(steps.size());
+        for (var step : steps) {
+            if (step instanceof Read.Plain read)
+                write(read, into);
+            else
+                write((Command) step, into);
+        }
+        return into;
+    }
+
     private static void write(Read.Plain read, FieldWriter into) {
         switch (read) {
             case Read.Get(var key) -> into.u8(GET).bytes(key);
@@ -335,6 +345,9 @@ public final class CommandCodec {
                     from.list(12, "watched keys", () -> ItemFields.readWatch(from)),
                     from.list(1, "steps", () -> readStep(from.u8(), from, calls)));
             case PROGRAM -> new Command.Program(from.bytes());
+            case SEQUENCE -> new Sequence(
+                    from.list(1, "steps", () -> readInSequence(from.u8(), from, calls)),
+                    from.i32());
             case EDIT_SCRIPTS -> new ScriptEdit(from.i64(), readScriptEditKind(from), from.bytes());
             case EDIT_SETTINGS -> readSettingsEdit(from);
             case EDIT_NOTE -> new NoteEdit(from.text(), from.text(), from.text(),
@@ -395,6 +408,12 @@ public final class CommandCodec {
                     new SecurityRecord(from.i64(), from.bytes()));
             default -> throw new IllegalArgumentException("no change has code " + code);
         };
+    }
+
+    private static StoreRequest readInSequence(int code, FieldReader from, CallTable calls) {
+        return code == TRANSACTION || code == PROGRAM
+                ? read(code, from, calls)
+                : readStep(code, from, calls);
     }
 
     private static Step readStep(int code, FieldReader from, CallTable calls) {

@@ -8,7 +8,9 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.keyspace.ChangeNotifier;
@@ -54,8 +56,11 @@ public final class OpenEntry {
     private final ChangedKeyspace keyspace;
     private final CommandExecutor execution;
     private final Work work;
+    /// Has the limits of reads on the event loop.
+    private final CallRunner readCalls;
     private long lastStart;
     private long rowWritesBefore;
+    private Revision revisionBefore = Revision.NONE;
     private long replyBytes;
     private long scriptBytes;
     private boolean hasOnlyRemoved = true;
@@ -65,6 +70,8 @@ public final class OpenEntry {
     private @Nullable UsedKeys usedKeys;
     private boolean isTick;
     private boolean isSpoiled;
+    private @Nullable ChangedKeyspace finalRows;
+    private boolean isFinalReadOver;
     private @Nullable Executed finished;
 
     /// The result of an entry.
@@ -94,6 +101,7 @@ public final class OpenEntry {
         host.budget().countMemory(() -> heldBytes() + bytes() + scriptBytes);
         this.execution = new CommandExecutor(keyspace, calls, journal, limits.bytesMax());
         execution.keys().countWorkIn(work);
+        this.readCalls = new CallRunner(start.calls(), start.limits(), host.budget());
     }
 
     /// Lets watches notice the changes of earlier entries, which belong to the loop.
@@ -134,6 +142,34 @@ public final class OpenEntry {
             takeBack();
             return new Outcome.Refused(new Refusal.Rejected(
                     "ERR the write has failed because of a bug, and changed nothing: " + bug));
+        }
+    }
+
+    /// Answers a read after the writes so far. It counts as the last write, and as one that has
+    /// changed nothing. A large string is refused with [Refusal.OverLimit].
+    ///
+    /// @throws TurnOverException if it has used up the host's budget
+    public Outcome read(Read.Plain read) {
+        begin();
+        if (usedKeys != null) usedKeys.note(read);
+        var outcome = new KeyReader(keyspace, readCalls).answer(0, read);
+        replyBytes += outcome.valueBytes();
+        return outcome;
+    }
+
+    /// Answers a read as a node does that has just applied this entry. No write may follow.
+    ///
+    /// @return null once these reads together have used up the budget of one command
+    public @Nullable Outcome readAtEnd(Read.Plain read) {
+        if (isFinalReadOver) return null;
+        try {
+            var outcome = new KeyReader(finalRows(), readCalls).answer(0, read);
+            work.addBytes(outcome.valueBytes());
+            isFinalReadOver = outcome instanceof Outcome.Refused(Refusal.OverLimit _);
+            return outcome;
+        } catch (TurnOverException tooSlow) {
+            isFinalReadOver = true;
+            return null;
         }
     }
 
@@ -238,6 +274,7 @@ public final class OpenEntry {
         if (isSpoiled) throw new IllegalStateException("a write was taken back");
         lastStart = journal.length();
         rowWritesBefore = writes();
+        revisionBefore = keyspace.revision();
         hasOnlyRemoved = true;
         takes = List.of();
         host.budget().renew();
@@ -289,6 +326,11 @@ public final class OpenEntry {
                 start.limits().entryBytesMax() - MutationPayload.HEADER_BYTES);
     }
 
+    /// Returns the revision after the last write.
+    public Revision revision() {
+        return isSpoiled ? revisionBefore : keyspace.revision();
+    }
+
     /// Returns the size of the mutations.
     public long bytes() {
         return journal.length();
@@ -315,10 +357,20 @@ public final class OpenEntry {
         var mutations = journal.pieces();
         if (needsPieces() || !isSpoiled && keyspace.changedRows() > LAYER_ROWS_MAX)
             return new Executed(now, mutations, bytes(), null);
+        var rows = finalRows();
         host.budget().suspend();
-        var rows = isSpoiled ? replayed(mutations) : keyspace;
         return new Executed(now, mutations, bytes(),
                 FinishedEntry.of(before, rows, before.version(), isTick));
+    }
+
+    /// Returns the rows without those of a write that was taken back.
+    private ChangedKeyspace finalRows() {
+        if (finalRows == null) {
+            host.budget().suspend();
+            finalRows = isSpoiled ? replayed(journal.pieces()) : keyspace;
+            host.budget().renew();
+        }
+        return finalRows;
     }
 
     private ChangedKeyspace replayed(List<byte[]> mutations) {

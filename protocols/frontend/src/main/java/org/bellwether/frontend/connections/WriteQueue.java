@@ -17,6 +17,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.WriteCaller;
 import org.bellwether.request.RequestDescription;
 
@@ -116,6 +117,7 @@ public final class WriteQueue {
     /// Returns the size of the values in the result, at most. The store stops a transaction when its
     /// result exceeds the limit.
     private long valuesBytesMax(Command command) {
+        if (command instanceof Sequence sequence) return sequence.replyBytesMax();
         long valueBytesMax = store.limits().valueBytesMax();
         return Math.min(RequestDescription.returnedValuesMax(command) * valueBytesMax,
                 Limits.ANSWER_BYTES_MAX + valueBytesMax);

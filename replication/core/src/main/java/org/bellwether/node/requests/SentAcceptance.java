@@ -30,7 +30,7 @@ final class SentAcceptance extends SentRequest {
     @Override
     void onReceipts(Receipts.Run run, Position at) {
         hasRun = true;
-        var outcome = run.nextOutcome();
+        var outcome = run.nextOutcome(null);
         if (outcome != null) caller.accept(outcome);
     }
 

@@ -48,7 +48,7 @@ public final class SentForward extends SentRequest {
     @Override
     void onReceipts(Receipts.Run run, Position at) {
         for (var write : callers.subList(run.first(), run.last() + 1)) {
-            var outcome = run.nextOutcome();
+            var outcome = run.nextOutcome(write.isAnswered() ? null : write.command);
             if (write.ack == Ack.LEADER) {
                 write.answer(new Outcome.Accepted(new Token(at.term(), at.index())));
             } else if (outcome == null) {
@@ -65,12 +65,13 @@ public final class SentForward extends SentRequest {
     /// Ends the wait of the writes without a receipt, once no more receipts can follow.
     ///
     /// @param firstRepeated the writes before this index were overtaken by one that has a result.
-    ///                      To run them now would change their order
+    ///                      To run them now would change their order. A sequence has no later
+    ///                      write of its own client behind it, so it always runs again
     void settle(int firstRepeated) {
         for (int i = 0; i < callers.size(); i++) {
             var write = callers.get(i);
             if (write.isAnswered() || write.fallback != null) continue;
-            if (i < firstRepeated)
+            if (i < firstRepeated && !write.command.isSequence)
                 write.answer(OVERTAKEN);
             else
                 sender.repeat(write);

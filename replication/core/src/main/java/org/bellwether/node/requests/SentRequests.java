@@ -16,6 +16,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.fields.FieldReader;
+import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.requests.UnknownOutcomes.Cause;
 import org.bellwether.raft.Position;
@@ -94,6 +95,8 @@ public final class SentRequests {
             if (answer.outcome() instanceof Outcome.NotLeader) {
                 forward.sender.onRefused(write);
             } else if (answer.outcome() instanceof Outcome.Unknown(var why)) {
+                // The leader has dropped the reply. That of a sequence always fits its receipt.
+                if (write.command.isSequence && forward.whyNoProof == null) continue;
                 unknown.answer(write,
                         Objects.requireNonNullElse(forward.whyNoProof, Cause.LARGE_REPLY), why);
             } else {
@@ -150,12 +153,13 @@ public final class SentRequests {
     // The log.
 
     /// @param receipts of the entry; null if it has none
-    public void applied(Position at, @Nullable FieldReader receipts) {
+    /// @param machine  has applied this entry, and no later one
+    public void applied(Position at, @Nullable FieldReader receipts, Machine machine) {
         boolean endsDoubt = at.term() > applied.term()
                 || (fence != null && fence.index() == at.index());
         applied = at;
         if (isEmpty()) return;
-        if (receipts != null) Receipts.runsOf(self, receipts).forEach(this::onReceipts);
+        if (receipts != null) Receipts.runsOf(self, receipts, machine).forEach(this::onReceipts);
         if (endsDoubt) settle();
     }
 

@@ -6,6 +6,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.Upload;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.machine.CommandCodec;
@@ -27,6 +28,7 @@ public final class Write {
     /// The command if it changes the membership or the leader; null if it changes the tables.
     public final Command.@Nullable Change change;
     public final boolean isScript;
+    public final boolean isSequence;
     public final boolean isPiece;
     /// The first version of the state machine that supports the command.
     public final int version;
@@ -49,6 +51,7 @@ public final class Write {
         this.bytes = encoded == null ? CommandCodec.bytesOf(command) : encoded.length;
         this.change = command instanceof Command.Change it ? it : null;
         this.isScript = command instanceof Command.Program;
+        this.isSequence = command instanceof Sequence;
         this.version = RulesVersion.neededBy(command);
         this.onlyRemoves = command.onlyRemoves();
         this.encoded = bytes <= ENCODED_BYTES_MAX ? encoded : null;
@@ -62,6 +65,7 @@ public final class Write {
         this.bytes = encoded.length;
         this.change = null;
         this.isScript = false;
+        this.isSequence = false;
         this.isPiece = false;
         this.version = RulesVersion.V5;
         // Its execution shows whether it needs space.

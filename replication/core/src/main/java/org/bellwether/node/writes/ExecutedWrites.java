@@ -1,10 +1,18 @@
 package org.bellwether.node.writes;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Sequence;
+import org.bellwether.machine.OpenEntry;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.SequenceReceipt;
+import org.jspecify.annotations.Nullable;
 
 /// The writes that the leader has executed for one entry, in order, with the outcomes that their
 /// callers get after the commit. Two lists save an object for each write.
@@ -15,6 +23,8 @@ final class ExecutedWrites {
     private final List<PendingWrite> callers;
     private final List<Outcome> outcomes;
     private long receiptBytes;
+    /// By the index of the write.
+    private Map<Integer, Bytes> shortReceipts = Map.of();
 
     ExecutedWrites() {
         this(new ArrayList<>(), new ArrayList<>());
@@ -46,6 +56,25 @@ final class ExecutedWrites {
         receiptBytes += bytesOfReceipt;
         callers.add(write);
         outcomes.add(outcome);
+    }
+
+    /// Makes a [SequenceReceipt] for each sequence that needs one. No write may follow.
+    void shortenReceipts(OpenEntry entry, CallTable calls) {
+        for (int i = 0; i < callers.size(); i++) {
+            var write = callers.get(i);
+            if (!write.command.isSequence || !ReceiptWriter.needsReceipt(write, outcomes.get(i))
+                    || !(outcomes.get(i) instanceof Outcome.Applied applied))
+                continue;
+            if (shortReceipts.isEmpty()) shortReceipts = new HashMap<>();
+            shortReceipts.put(i, SequenceReceipt.encode((Sequence) write.command.decode(calls),
+                    applied, entry::readAtEnd));
+        }
+    }
+
+    /// Returns null unless the write with this index has a [SequenceReceipt].
+    @Nullable
+    Bytes shortReceipt(int index) {
+        return shortReceipts.isEmpty() ? null : shortReceipts.get(index);
     }
 
     PendingWrite removeLast() {

@@ -15,6 +15,7 @@ import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.Receipts;
 import org.bellwether.node.requests.Receipts.Receipt;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
 
 /// Chooses the [Receipts] for the entries of a leader. It lives for one term.
@@ -45,11 +46,25 @@ final class ReceiptWriter {
         this.shareBytes = limits.entryBytesMax() / SHARE_DIVISOR;
     }
 
+    int outcomeBytesMax() {
+        return shareBytes;
+    }
+
+    /// A sequence that has changed nothing can run again at any time, because its client sends
+    /// nothing behind it.
+    static boolean needsReceipt(PendingWrite write, Outcome outcome) {
+        return write.id.wantsReceipt()
+                && !(outcome instanceof Outcome.Applied(Result.Performed steps, var _)
+                        && !steps.hasChanged());
+    }
+
     /// Estimates the size of the receipt for a write; 0 if it gets none.
     ///
     /// @param hasRoom see [SpaceCheck#hasRoom]
     long bytesOf(PendingWrite write, Outcome outcome, boolean hasRoom) {
-        return write.id.wantsReceipt() ? bytesOf(hasRoom ? outcome.valueBytes() : 0) : 0;
+        if (!needsReceipt(write, outcome)) return 0;
+        if (write.command.isSequence) return bytesOf(PeerCodec.bytesOf(outcome));
+        return bytesOf(hasRoom ? outcome.valueBytes() : 0);
     }
 
     private long bytesOf(long valueBytes) {
@@ -116,9 +131,10 @@ final class ReceiptWriter {
         for (int i = 0; i < writes.callers().size(); i++) {
             var id = writes.callers().get(i).id;
             var outcome = writes.outcomes().get(i);
-            if (!id.wantsReceipt()) continue;
+            if (!needsReceipt(writes.callers().get(i), outcome)) continue;
             if (id instanceof RequestId.Forwarded write)
-                receipts.add(new Receipt(write.node(), write.forward(), write.index(), outcome));
+                receipts.add(new Receipt(write.node(), write.forward(), write.index(), outcome,
+                        writes.shortReceipt(i)));
             else if (id instanceof RequestId.BlockedPop pop && hasTaken(outcome))
                 receipts.add(new Receipt(pop.node(), pop.call(), Receipts.OF_ACCEPTANCE, outcome));
         }

@@ -12,6 +12,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Sequence;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
@@ -65,6 +66,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     private final NodeContext context;
     private final Loop loop;
     private final ReceiptWriter receipts;
+    private final SequenceExecutor sequences;
     private final UploadTurn uploads;
     private final DelayedTurn nextTurn;
     private final BusyTime busyTime;
@@ -87,6 +89,8 @@ final class WriteExecutor implements EntryMaker, Execution {
                 parts.eviction());
         this.space = new SpaceCheck(context, storage);
         this.receipts = new ReceiptWriter(parts.limits());
+        this.sequences = new SequenceExecutor(parts, stages.appended, space,
+                receipts.outcomeBytesMax());
         this.uploads = new UploadTurn(stages.inbox, this::yieldLoop);
         this.nextTurn = new DelayedTurn(parts);
         this.busyTime = new BusyTime(storage, loop.nanoTime());
@@ -211,9 +215,16 @@ final class WriteExecutor implements EntryMaker, Execution {
             boolean hasRoom) {
         if (dropIfUnwanted(write)) return true;
         if (isSlow(write)) return false;
+        var command = write.command.decode(machine.calls());
+        if (command instanceof Sequence sequence) {
+            var all = new Outcome.Applied(sequences.perform(entry, write, sequence),
+                    entry.revision());
+            executed.add(write, all, receipts.bytesOf(write, all, hasRoom));
+            return true;
+        }
         Outcome outcome;
         try {
-            outcome = entry.perform(write.command.decode(machine.calls()), context.scriptRunner());
+            outcome = entry.perform(command, context.scriptRunner());
         } catch (TurnOverException tooSlow) {
             write.isSlow = true;
             return false;
@@ -278,6 +289,7 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     /// Appends the entry, or begins to append it in pieces.
     void appendEntry(OpenEntry entry, ExecutedWrites executed) {
+        executed.shortenReceipts(entry, machine.calls());
         var finished = entry.finish();
         if (entry.needsPieces() || !receipts.fitBeside(finished.bytes(), executed)) {
             state = new AppendingPieces(

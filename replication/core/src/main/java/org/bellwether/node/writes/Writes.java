@@ -11,6 +11,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Sequence;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
@@ -27,6 +28,7 @@ import org.bellwether.node.requests.Write;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Forward;
@@ -202,6 +204,9 @@ public final class Writes {
     /// Returns null if the command is valid.
     @Nullable
     public Refusal refusal(Command command, Ack ack) {
+        // Nodes of earlier releases can read neither the command nor its receipt.
+        if (command instanceof Sequence && machine.version() < RulesVersion.V8)
+            return Machine.needsNewerRules(RulesVersion.V8, machine.version());
         var refusal = context.writeLimits().check(command);
         return refusal == null ? ack.check(command) : refusal;
     }
@@ -290,7 +295,8 @@ public final class Writes {
         sent.applied(at,
                 entry.kind() == Entry.Kind.COMMANDS
                         ? MutationPayload.receipts(entry.payload())
-                        : null);
+                        : null,
+                machine);
         scheduleTurnIfWaiting();
     }
 

@@ -1,0 +1,40 @@
+package org.bellwether.request;
+
+import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Sequence;
+import org.bellwether.api.StoreRequest;
+
+/// A request of a connection, as its [RequestOrder] sees it. It either [starts][#start] by itself,
+/// or gets its outcome through [#accept]. All methods are called on the event loop.
+public interface OrderedRequest extends Consumer<Outcome> {
+    /// Decides what may run beside a request that starts by itself.
+    enum Kind {
+        /// The store answers the reads of a connection in their order.
+        READ,
+        /// The store performs the writes of a node in their order.
+        WRITE,
+        /// It may need a second trip to the store, which nothing must overtake: a write that
+        /// returns a stored value, or a script that begins as a read.
+        EXCLUSIVE,
+        /// A message that is published at the turn of its reply, without the log.
+        MESSAGE
+    }
+
+    Kind kind();
+
+    /// Whether it needs no other node if it starts by itself, and so works without a quorum.
+    boolean isLocal();
+
+    /// Whether it may send messages to subscribers through the log.
+    boolean mayPublish();
+
+    /// Returns its size in a sequence; more than [Sequence#BYTES_MAX] if none can contain it.
+    long sequenceBytes();
+
+    /// Returns the step that stands for it in a sequence. If the leader does not get that far, it
+    /// may join another sequence, or start by itself.
+    StoreRequest joinSequence();
+
+    void start();
+}
