@@ -13,7 +13,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.PortPassword;
-import org.bellwether.resp.connection.NetworkReach;
+import org.bellwether.resp.config.NetworkReach;
 import org.jspecify.annotations.Nullable;
 
 /// The options of `redis-server`, translated for a node. The last value of an option wins.

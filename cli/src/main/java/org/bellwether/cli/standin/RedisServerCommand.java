@@ -12,7 +12,7 @@ import org.bellwether.cli.serve.OptionSources;
 import org.bellwether.cli.serve.ServeCommand;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespConfig;
 import org.bellwether.server.BuildVersion;
 import org.bellwether.text.SavedText;
 import picocli.CommandLine.Command;

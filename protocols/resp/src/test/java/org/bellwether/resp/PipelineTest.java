@@ -9,7 +9,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Revision;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

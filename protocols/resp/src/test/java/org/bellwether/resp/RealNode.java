@@ -41,7 +41,7 @@ import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.raft.Membership;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.connection.RespNode;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;

@@ -8,7 +8,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -32,7 +32,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.connection.RespNode;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;

@@ -22,8 +22,8 @@ import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
-import org.bellwether.resp.connection.RespBounds;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespBounds;
+import org.bellwether.resp.config.RespConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

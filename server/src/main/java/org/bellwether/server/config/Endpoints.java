@@ -16,7 +16,7 @@ import org.bellwether.api.Member;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.http.BrowserAccess;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespConfig;
 import org.jspecify.annotations.Nullable;
 
 /// The addresses on which a node listens, and those that others use to reach it, for example behind a

@@ -234,7 +234,8 @@ public class RequestOrder {
     private static List<Outcome> outcomesInDoubt(List<Member> members, Outcome unknown) {
         var outcomes = new ArrayList<Outcome>(members.size());
         for (var member : members)
-            if (member.step != null) outcomes.add(member.step instanceof Read ? READ_LOST : unknown);
+            if (member.step != null)
+                outcomes.add(member.step instanceof Read ? READ_LOST : unknown);
         return outcomes.subList(0, outcomes.lastIndexOf(unknown) + 1);
     }
 

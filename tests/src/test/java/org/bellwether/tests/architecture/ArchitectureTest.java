@@ -236,29 +236,33 @@ class ArchitectureTest {
                     .outside(JDK, NETTY),
             respPart("resp.protocol").outside(NETTY),
             respPart("resp.statistics"),
+            respPart("resp.config").uses("memory", "frontend.security"),
+            respPart("resp.session").uses("resp.config", "redis.dump", "archive.exporting"),
             respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J),
             respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
                     "resp.protocol", "frontend.security", "fields"),
             respPart("resp.permissions").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
-            respPart("resp.connection").uses("memory")
+            respPart("resp.connection").uses("resp.session", "resp.config").uses("memory")
                     .uses("request", "fields")
                     .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
                     .uses("resp.permissions", "resp.pubsub", "resp.protocol",
                             "frontend.connections", "frontend.security")
                     .outside(SLF4J, NETTY),
+            respPart("resp.listing").uses("resp.connection", "resp.session", "resp.config",
+                    "resp.protocol", "frontend.security"),
             respPart("resp.table").uses("resp.connection", "resp.permissions",
                     "redis"),
-            respPart("resp.cluster").uses("resp.nodes", "redis.key", "resp.table",
+            respPart("resp.cluster").uses("resp.session", "resp.config").uses("resp.nodes", "redis.key", "resp.table",
                     "resp.connection",
                     "resp.permissions", "resp.pubsub", "resp.protocol"),
-            respPart("resp.scripts").uses("memory").uses("resp.statistics")
+            respPart("resp.scripts").uses("resp.session", "resp.config").uses("memory").uses("resp.statistics")
                     .uses("resp.table", "resp.connection", "resp.permissions",
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("resp.commands").uses("memory").uses("request")
+            respPart("resp.commands").uses("resp.listing", "resp.session", "resp.config").uses("memory").uses("request")
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
                     .uses("resp.scripts", "resp.cluster", "resp.table",
@@ -266,7 +270,7 @@ class ArchitectureTest {
                             "resp.protocol", "frontend.connections", "frontend.security",
                             "redis.key", "redis.dump", "archive.exporting")
                     .outside(NETTY),
-            respPart("resp").uses("memory").uses("resp.nodes")
+            respPart("resp").uses("resp.session", "resp.config").uses("memory").uses("resp.nodes")
                     .uses("resp.commands", "resp.scripts", "resp.cluster",
                             "resp.connection", "resp.pubsub", "resp.protocol",
                             "frontend.connections", "frontend.security", "frontend.tls")
@@ -285,7 +289,7 @@ class ArchitectureTest {
                     .uses("frontend.tls", "frontend.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),
             module("server.config").uses("memory").uses("frontend")
-                    .uses("resp.connection", "http", "frontend.tls", "frontend.security",
+                    .uses("resp.config", "http", "frontend.tls", "frontend.security",
                             "frontend.connections", "node.config", "storage.rocksdb", "api")
                     .outside(JDK, "com.sun.management.."),
             module("server.folder").uses("memory", "node.log")
@@ -308,7 +312,7 @@ class ArchitectureTest {
                             "resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
                             "server.transport", "server.metrics", "frontend",
-                            "frontend.loop", "resp", "resp.connection", "http",
+                            "frontend.loop", "resp", "resp.connection", "resp.config", "http",
                             "http.routes", "frontend.tls", "frontend.security",
                             "frontend.connections", "node", "node.state", "node.log",
                             "node.context",
@@ -364,7 +368,7 @@ class ArchitectureTest {
                     .outside(SLF4J),
             cliPart("cli.standin")
                     .uses("cli.serve", "server", "server.folder", "server.config", "disk")
-                    .uses("archive.importing", "archive.resp", "resp.connection", "frontend.tls",
+                    .uses("archive.importing", "archive.resp", "resp.config", "frontend.tls",
                             "frontend.security")
                     .outside(JDK_SECURITY, "org.slf4j.."),
             commands("cli.keys").uses("frontend.json").outside("io.avaje.."),

@@ -108,11 +108,11 @@ public final class ClientWrites {
     }
 
     /// Holds the connection until [#release].
-    public void hold() {
+    void hold() {
         held++;
     }
 
-    public void release() {
+    void release() {
         held--;
         onReleased.run();
     }

@@ -18,10 +18,10 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.KeyListing;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.listing.KeyListing;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
@@ -312,16 +312,16 @@ public final class ClusterCommands {
         return switch (request.action()) {
             case Action.Immediate _ -> true;
             case Action.Exclusive _, Action.Reads _ ->
-                request.firstKey() == null || session.isReadOnly() && !request.mayWrite();
+                request.firstKey() == null || session.reads().isReadOnly() && !request.mayWrite();
             case Action.Writes _ -> false;
             // A script without keys is forwarded, because there is no slot to redirect it to.
             case Action.RunsScript _ ->
-                request.firstKey() == null || session.isReadOnly() && request.onlyReads();
+                request.firstKey() == null || session.reads().isReadOnly() && request.onlyReads();
         };
     }
 
     private static void setReadOnly(Session session, boolean readOnly, ReplyWriter out) {
-        session.setReadOnly(readOnly);
+        session.reads().setReadOnly(readOnly);
         out.ok();
     }
 

@@ -8,11 +8,11 @@ import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.ReplicaWaits;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ScriptContext;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.nodes.ReplicaWaits;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.table.CommandRow.Group;
 
@@ -63,7 +63,7 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         var server = request.session().server();
         if (wait.tryAnswer(server.store().cluster())) return;
         server.replicaWaits().add(wait);
-        server.node().applied().request(request.session().written());
+        server.node().applied().request(request.session().reads().written());
     }
 
     private static int localDisks(Arguments arguments) {
@@ -133,7 +133,7 @@ public final class WaitCommands implements ReplicaWaits.Wait {
     }
 
     private static boolean isOnOwnDisk(Session session) {
-        return session.server().store().syncedRevision().compareTo(session.written()) >= 0;
+        return session.server().store().syncedRevision().compareTo(session.reads().written()) >= 0;
     }
 
     /// The reply to a write contains a revision, but replicas report log entries. When this node has applied the revision,
@@ -142,12 +142,12 @@ public final class WaitCommands implements ReplicaWaits.Wait {
     /// @return 0 if this node has not applied the client's last write yet
     private static long coveringIndex(Session session) {
         var node = session.server().store().node();
-        return node.revision().compareTo(session.written()) >= 0 ? node.appliedIndex() : 0;
+        return node.revision().compareTo(session.reads().written()) >= 0 ? node.appliedIndex() : 0;
     }
 
     /// If the client has not written anything, this counts the replicas that are online and have caught up.
     private static int count(Session session, long index, ClusterView cluster) {
-        boolean wrote = !session.written().equals(Revision.NONE);
+        boolean wrote = !session.reads().written().equals(Revision.NONE);
         var reports = session.server().node().applied();
         var self = session.server().store().node().self().id();
         int voters = 0;
@@ -158,7 +158,7 @@ public final class WaitCommands implements ReplicaWaits.Wait {
             if (peer.member().id().equals(self) && !isOnOwnDisk(session)) continue;
             boolean leads = peer.member().id().equals(cluster.leader());
             boolean hasApplied = index > 0 && peer.appliedIndex() >= index
-                    || wrote && reports.hasApplied(peer.member().id(), session.written());
+                    || wrote && reports.hasApplied(peer.member().id(), session.reads().written());
             if (!leads && hasApplied && (wrote || ReplicationView.isOnline(cluster, peer)))
                 applied++;
         }

@@ -82,7 +82,8 @@ final class AclCommands {
                         .since(SINCE, "Creates or changes a user on all nodes."),
                 forAdmin("users", 2).cost(PER_USER).immediate(AclCommands::names)
                         .since(SINCE, "Returns the names of all users."),
-                forAll("whoami", 2).immediate((session, _, out) -> out.bulkString(session.user()))
+                forAll("whoami", 2)
+                        .immediate((session, _, out) -> out.bulkString(session.auth().user()))
                         .since(SINCE, "Returns the user of this connection.")))
                 .help(SINCE).since(SINCE, "Commands about users."));
     }
@@ -302,7 +303,7 @@ final class AclCommands {
 
     private static void change(RespRequest request, UnaryOperator<SecuritySettings> change,
             RespRequest.Reply success) {
-        SettingsChange.make(request.session().store(), RespRequest.TIMEOUT, change,
+        SettingsChange.make(request.session().auth().store(), RespRequest.TIMEOUT, change,
                 outcome -> request.answer(outcome instanceof Outcome.Applied
                         ? success
                         : out -> out.error(OutcomeErrors.of(outcome))));

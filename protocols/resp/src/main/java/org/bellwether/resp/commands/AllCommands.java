@@ -27,7 +27,8 @@ public final class AllCommands {
         return new CommandTable<>(Stream.of(
                 StoreCommands.rows(ServerCommands.subcommands()), SlowCommands.rows(),
                 ConnectionCommands.rows(), ClientCommands.rows(),
-                ScanCommands.rows(), TransactionCommands.rows(scripts), PubSubCommands.rows(),
+                ScanCommands.rows(), TransactionCommands.rows(scripts),
+                PubSubCommands.rows(scripts),
                 ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(scripts),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),

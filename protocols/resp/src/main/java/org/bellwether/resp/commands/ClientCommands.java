@@ -91,23 +91,23 @@ final class ClientCommands {
     }
 
     private static void getName(Session session, Arguments arguments, ReplyWriter out) {
-        if (session.name().isEmpty()) {
+        if (session.client().name().isEmpty()) {
             out.nullBulkString();
         } else {
-            out.bulkString(session.name());
+            out.bulkString(session.client().name());
         }
     }
 
     private static void setName(Session session, Arguments arguments, ReplyWriter out) {
-        session.setName(arguments.printableName(2, "Client names"));
+        session.client().setName(arguments.printableName(2, "Client names"));
         out.ok();
     }
 
     private static void setInfo(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.is(2, "lib-name")) {
-            session.setLibrary(arguments.printableName(3, "lib-name"));
+            session.client().setLibrary(arguments.printableName(3, "lib-name"));
         } else if (arguments.is(2, "lib-ver")) {
-            session.setLibraryVersion(arguments.printableName(3, "lib-ver"));
+            session.client().setLibraryVersion(arguments.printableName(3, "lib-ver"));
         } else {
             throw new CommandError("ERR Unrecognized option '" + arguments.text(2) + "'");
         }
@@ -123,18 +123,18 @@ final class ClientCommands {
 
     private static void noTouch(Session session, Arguments arguments, ReplyWriter out) {
         if (!arguments.is(2, "on") && !arguments.is(2, "off")) throw CommandError.syntax();
-        session.setTouches(arguments.is(2, "off"));
+        session.reads().setTouches(arguments.is(2, "off"));
         out.ok();
     }
 
     private static void reply(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.is(2, "on")) {
-            session.setReplies(true);
+            session.replies().setEnabled(true);
             out.ok();
         } else if (arguments.is(2, "off")) {
-            session.setReplies(false);
+            session.replies().setEnabled(false);
         } else if (arguments.is(2, "skip")) {
-            session.skipNextReply();
+            session.replies().skipNext();
         } else {
             throw CommandError.syntax();
         }
@@ -144,10 +144,10 @@ final class ClientCommands {
     private static void reads(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() > 3) throw CommandError.wrongNumber("client|reads");
         if (arguments.count() == 2) {
-            out.bulkString(name(session.reads()));
+            out.bulkString(name(session.reads().chosen()));
             return;
         }
-        session.chooseReads(switch (arguments.text(2).toLowerCase(Locale.ROOT)) {
+        session.reads().choose(switch (arguments.text(2).toLowerCase(Locale.ROOT)) {
             case "linearizable" -> Consistency.LINEARIZABLE;
             case "lease" -> Consistency.LEASE;
             case "local" -> Consistency.LOCAL;

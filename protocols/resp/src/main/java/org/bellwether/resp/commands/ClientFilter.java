@@ -53,7 +53,7 @@ final class ClientFilter {
             case "addr" -> each -> ClientLine.remote(each).equals(value);
             case "laddr" -> each -> ClientLine.local(each).equals(value);
             case "type" -> ofType(arguments, index + 1);
-            case "user" -> each -> each.user().equals(value);
+            case "user" -> each -> each.auth().user().equals(value);
             case "maxage" -> {
                 long age = arguments.integer(index + 1);
                 long now = System.nanoTime();

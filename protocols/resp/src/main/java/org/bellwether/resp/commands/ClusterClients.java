@@ -111,7 +111,7 @@ public final class ClusterClients {
                 throw new CommandError("ERR No such user '" + user + "'");
         }
         boolean seesAll = CommandPermissions.seesAllClients(session.access());
-        return new Question(arguments, session.id(), seesAll ? "" : session.user());
+        return new Question(arguments, session.id(), seesAll ? "" : session.auth().user());
     }
 
     /// @param answers of the nodes: lines for `LIST`, otherwise one byte for each client that was found
@@ -173,7 +173,7 @@ public final class ClusterClients {
         var onlyUser = question.onlyUser;
         return Bytes.wrap(sessions().filter(ClientFilter.ofList(question.arguments))
                 .filter(each -> onlyUser.isEmpty()
-                        || each.isAuthenticated() && each.user().equals(onlyUser))
+                        || each.auth().isAuthenticated() && each.auth().user().equals(onlyUser))
                 .map(ClientLine::of).collect(Collectors.joining()).getBytes(ISO_8859_1));
     }
 

@@ -175,7 +175,7 @@ final class ConfigCommand {
     }
 
     private static void store(Session session, SettingsEdit edit, Consumer<Outcome> done) {
-        session.store().configure(edit, RespRequest.TIMEOUT, done);
+        session.auth().store().configure(edit, RespRequest.TIMEOUT, done);
     }
 
     /// Only the leader evicts, keeps pops and checks the writes of scripts, by its log.

@@ -17,14 +17,14 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.cluster.ReplicationView;
-import org.bellwether.resp.connection.CommandContext;
-import org.bellwether.resp.connection.RespConfig;
-import org.bellwether.resp.connection.RespConfig.Waiver;
+import org.bellwether.resp.config.RespConfig;
+import org.bellwether.resp.config.RespConfig.Waiver;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.session.CommandContext;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class ConnectionCommands {
                         .exclusive(ConnectionCommands::auth, ConnectionCommands::authInTransaction)
                         .since("1.0.0", "Authenticates the client."),
                 command("echo", 2, LOADING, STALE, FAST)
-                        .simple(ConnectionCommands::echo)
+                        .with(Trait.PIPELINED).simple(ConnectionCommands::echo)
                         .since("1.0.0", "Returns its argument."),
                 command("hello", -1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
                         .exclusive(ConnectionCommands::hello,
@@ -51,7 +51,8 @@ final class ConnectionCommands {
                         .since("6.0.0", "Chooses the protocol and can authenticate the client."),
                 command("ping", -1, FAST)
                         .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                        .with(Trait.WHILE_SUBSCRIBED).simple(ConnectionCommands::ping)
+                        .with(Trait.WHILE_SUBSCRIBED, Trait.PIPELINED)
+                        .simple(ConnectionCommands::ping)
                         .since("1.0.0", "Returns PONG, or its argument."),
                 command("quit", -1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
                         .with(Trait.WHILE_SUBSCRIBED, Trait.NEVER_QUEUED)
@@ -61,7 +62,8 @@ final class ConnectionCommands {
                         .with(Trait.WHILE_SUBSCRIBED, Trait.NEVER_QUEUED)
                         .immediate(ConnectionCommands::reset)
                         .since("6.2.0", "Restores the state of a new connection."),
-                command("select", 2, LOADING, STALE, FAST).simple(ConnectionCommands::select)
+                command("select", 2, LOADING, STALE, FAST).with(Trait.PIPELINED)
+                        .simple(ConnectionCommands::select)
                         .since("1.0.0", "Selects the database for the following commands."));
     }
 
@@ -105,7 +107,7 @@ final class ConnectionCommands {
             if (arguments.count() > 3) throw CommandError.syntax();
             if (arguments.count() == 3)
                 return new Credentials(arguments.raw(1), arguments.raw(2));
-            if (session.hasNoPassword()) {
+            if (session.auth().hasNoPassword()) {
                 throw new CommandError("ERR AUTH <password> called without any password configured"
                         + " for the default user. Are you sure your configuration is correct?");
             }
@@ -116,19 +118,20 @@ final class ConnectionCommands {
         void logInWithinTransaction(Session session) {
             if (session.server().security().settings() != null)
                 throw new CommandError("ERR Command not allowed inside a transaction");
-            session.logInWithoutUsers(user, password);
+            session.auth().logInWithoutUsers(user, password);
         }
     }
 
     private static void auth(RespRequest request) {
         var session = request.session();
         var credentials = Credentials.ofAuth(session, request.arguments());
-        session.logIn(credentials.user, credentials.password, error -> request.answer(out -> {
-            if (error == null)
-                out.ok();
-            else
-                out.error(error);
-        }));
+        session.auth().logIn(credentials.user, credentials.password,
+                error -> request.answer(out -> {
+                    if (error == null)
+                        out.ok();
+                    else
+                        out.error(error);
+                }));
     }
 
     private static void authInTransaction(Session session, Arguments arguments, ReplyWriter out) {
@@ -161,7 +164,7 @@ final class ConnectionCommands {
         }
 
         void answer(Session session, ReplyWriter out) {
-            if (!session.isAuthenticated()
+            if (!session.auth().isAuthenticated()
                     && !session.server().config().waives(Waiver.SENTINEL_LOGIN)) {
                 out.error("NOAUTH HELLO must be called with the client already authenticated,"
                         + " otherwise the HELLO <proto> AUTH <user> <pass> option can be used to"
@@ -169,7 +172,7 @@ final class ConnectionCommands {
                         + " same time");
                 return;
             }
-            if (name != null) session.setName(name);
+            if (name != null) session.client().setName(name);
             session.connection().out().setResp3(protocol == 3);
             writeProperties(session, protocol, out);
         }
@@ -183,12 +186,13 @@ final class ConnectionCommands {
             request.answer(out -> greeting.answer(session, out));
             return;
         }
-        session.logIn(credentials.user, credentials.password, error -> request.answer(out -> {
-            if (error == null)
-                greeting.answer(session, out);
-            else
-                out.error(error);
-        }));
+        session.auth().logIn(credentials.user, credentials.password,
+                error -> request.answer(out -> {
+                    if (error == null)
+                        greeting.answer(session, out);
+                    else
+                        out.error(error);
+                }));
     }
 
     private static void helloInTransaction(Session session, Arguments arguments, ReplyWriter out) {
@@ -216,7 +220,7 @@ final class ConnectionCommands {
         out.bulkString("id");
         out.integer(session.id());
         out.bulkString("mode");
-        out.bulkString(session.mode());
+        out.bulkString(session.client().mode());
         out.bulkString("role");
         out.bulkString(
                 ReplicationView.asSeenBy(session.server()).isMaster() ? "master" : "replica");

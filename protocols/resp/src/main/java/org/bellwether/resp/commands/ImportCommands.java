@@ -37,7 +37,7 @@ final class ImportCommands {
 
     static List<ServedCommand> rows() {
         return List.of(SERVER.command("import", -2).subcommands(List.of(
-                row("apply", -4).with(ServedCommand.Trait.RUNS_AS_WRITE)
+                row("apply", -4).with(ServedCommand.Trait.PIPELINED)
                         .exclusive(ImportCommands::apply)
                         .cost("That of the commands.")
                         .since(SINCE, "Performs commands and records the position, as one write."),

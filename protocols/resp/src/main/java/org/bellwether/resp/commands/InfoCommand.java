@@ -27,7 +27,7 @@ import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.request.PopTracker;
 import org.bellwether.resp.cluster.ReplicationView;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.connection.RespConnection;
 import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.ScriptContext;
@@ -93,7 +93,8 @@ final class InfoCommand {
 
     /// Counts the keys by a local read.
     private static String forClient(Session session, List<String> sections, NodeScripts scripts) {
-        if (!session.isAuthenticated()) return versionAndMode(sections, session.mode());
+        if (!session.auth().isAuthenticated())
+            return versionAndMode(sections, session.client().mode());
         var server = session.server();
         var keyCounts = new long[sections.contains("keyspace") ? Limits.DATABASES : 0];
         for (int i = 0; i < keyCounts.length; i++) {
@@ -104,7 +105,8 @@ final class InfoCommand {
                     keyCounts[database] = keys;
             });
         }
-        return new InfoCommand(server, scripts, session.mode(), keyCounts, session.access())
+        return new InfoCommand(server, scripts, session.client().mode(), keyCounts,
+                session.access())
                 .text(sections);
     }
 

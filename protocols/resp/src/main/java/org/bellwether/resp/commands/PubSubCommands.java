@@ -8,6 +8,7 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.glob.Glob;
@@ -16,7 +17,7 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.CommandContext;
+import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.connection.Session;
@@ -24,6 +25,9 @@ import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.pubsub.ChannelPermissions;
 import org.bellwether.resp.pubsub.ShardChannels;
 import org.bellwether.resp.pubsub.SubscriberCounts;
+import org.bellwether.resp.scripts.ClientScript;
+import org.bellwether.resp.scripts.NodeScripts;
+import org.bellwether.resp.session.CommandContext;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 
@@ -34,15 +38,14 @@ final class PubSubCommands {
 
     private PubSubCommands() {}
 
-    static List<ServedCommand> rows() {
+    static List<ServedCommand> rows(NodeScripts scripts) {
         return List.of(
                 subscription("psubscribe", -2, AccessRequirement.PATTERNS,
                         PubSubCommands::psubscribe)
                         .since("2.0.0", "Subscribes to the channels that match patterns."),
                 CHANNELS.command("publish", 3, PUBSUB, LOADING, STALE, FAST)
                         .needs(AccessRequirement.CHANNEL)
-                        .simple((context, arguments, out) -> publish(context, arguments, false,
-                                out))
+                        .simple(new Publish(scripts, false))
                         .cost("O(N) where N is the number of subscribers.")
                         .since("2.0.0", "Sends a message to a channel."),
                 subscription("punsubscribe", -1, AccessRequirement.LOGIN,
@@ -64,7 +67,7 @@ final class PubSubCommands {
                         .help("6.2.0").since("2.8.0", "Commands about channels."),
                 CHANNELS.command("spublish", 3, PUBSUB, LOADING, STALE, FAST)
                         .needs(AccessRequirement.CHANNEL)
-                        .simple((context, arguments, out) -> publish(context, arguments, true, out))
+                        .simple(new Publish(scripts, true))
                         .cost("O(N) where N is the number of subscribers.")
                         .since("7.0.0", "Sends a message to a shard channel."),
                 subscription("ssubscribe", -2, AccessRequirement.CHANNELS, subscribe(true))
@@ -118,6 +121,21 @@ final class PubSubCommands {
             for (var channel : channelsIn(arguments, isSharded))
                 session.subscriptions().unsubscribe(channel, out);
         };
+    }
+
+    private record Publish(NodeScripts scripts, boolean isSharded) implements Action.Publisher {
+        @Override
+        public void writeIn(CommandContext context, Arguments arguments, ReplyWriter out) {
+            publish(context, arguments, isSharded, out);
+        }
+
+        @Override
+        public Command throughLog(RespRequest request) {
+            var script = new ClientScript(request.session(), scripts, List.of());
+            script.add(request);
+            request.setFormat(script::writeOnlyReply);
+            return script.asWrite(null);
+        }
     }
 
     private static void publish(CommandContext context, Arguments arguments, boolean isSharded,

@@ -16,11 +16,11 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.CommandContext;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.session.CommandContext;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ final class SaveCommands {
                 || arguments.count() == 2 && !arguments.text(1).equalsIgnoreCase("schedule"))
             throw CommandError.syntax();
         var store = request.session().server().store();
-        var client = request.session().store();
+        var client = request.session().auth().store();
         BackupNote.change(store, BackupNote.requesting(store), RespRequest.TIMEOUT,
                 (outcome, note) -> {
                     var answered = BackupNote.outcomeOfRequest(store, outcome, note);

@@ -27,7 +27,7 @@ final class TrackingCommands {
     static List<ServedCommand> subcommands() {
         return List.of(
                 // Whether reads are tracked is decided for a whole transaction, before it runs.
-                ClientCommands.own("caching", 3).with(Trait.NOT_IN_TRANSACTION)
+                ClientCommands.own("caching", 3).with(Trait.NOT_IN_TRANSACTION, Trait.PIPELINED)
                         .immediate(TrackingCommands::caching).since("6.0.0",
                                 "Sets whether the client caches the keys of its next command."),
                 ClientCommands.own("getredir", 2).immediate(TrackingCommands::getRedirect).since(

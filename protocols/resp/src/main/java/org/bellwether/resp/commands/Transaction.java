@@ -27,10 +27,10 @@ import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.QueuedTransaction;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.connection.WatchedKey;
 import org.bellwether.resp.scripts.ClientScript;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptCommands;
+import org.bellwether.resp.session.WatchedKey;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `EXEC`. The queued commands become one command of the store, whose result contains a result
@@ -57,7 +57,6 @@ final class Transaction implements ReplyFormat {
             + Limits.RESP_REPLY_BYTES_MAX + " bytes; nothing was done";
     /// They are all compiled in one turn of the loop.
     private static final int LOADED_SCRIPT_BYTES_MAX = 256 * 1024;
-    private static final int TURN_COMMANDS_MAX = 4_096;
 
     private final Session session;
     private final List<WatchedKey> watches;
@@ -89,13 +88,14 @@ final class Transaction implements ReplyFormat {
         int selected = session.database();
         session.select(database);
         try {
-            for (int i = 0; i < TURN_COMMANDS_MAX && parts.size() < queued.size(); i++) {
+            for (int i = 0; i < QueuedTransaction.TURN_COMMANDS_MAX
+                    && parts.size() < queued.size(); i++) {
                 var next = queued.get(parts.size());
                 // The time counts for `EXEC`.
                 node.statistics().commands().onAnswered(next.name(), 1, false);
                 parts.add(part(next));
                 publishes |= parts.getLast() instanceof Part.Immediate
-                        && ClientScript.publishes(next.arguments());
+                        && next.publishes();
             }
         } finally {
             database = session.database();
@@ -147,7 +147,7 @@ final class Transaction implements ReplyFormat {
     /// The log carries the messages of a script, so they arrive in the same order as the writes. A
     /// subscription begins only with the reply, and must get the messages after it.
     private static boolean publishesInLog(List<RespRequest> queued) {
-        return queued.stream().anyMatch(each -> ClientScript.publishes(each.arguments()))
+        return queued.stream().anyMatch(RespRequest::publishes)
                 && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
     }
 

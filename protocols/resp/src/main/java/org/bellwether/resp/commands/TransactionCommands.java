@@ -14,6 +14,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Watch;
+import org.bellwether.frontend.Capability;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.command.KeyFlag;
@@ -39,7 +40,7 @@ final class TransactionCommands {
 
     static List<ServedCommand> rows(NodeScripts scripts) {
         return List.of(
-                command("discard", 1).with(Trait.NEVER_QUEUED)
+                command("discard", 1).with(Trait.NEVER_QUEUED, Trait.PIPELINED)
                         .immediate(TransactionCommands::discard)
                         .cost("O(N) where N is the number of queued commands.")
                         .since("2.0.0", "Discards the transaction."),
@@ -48,9 +49,10 @@ final class TransactionCommands {
                         .exclusive(request -> Transaction.execute(request, scripts))
                         .cost("Depends on commands in the transaction")
                         .since("1.2.0", "Runs the queued commands atomically."),
-                command("multi", 1).with(Trait.NEVER_QUEUED).immediate(TransactionCommands::multi)
+                command("multi", 1).with(Trait.NEVER_QUEUED, Trait.PIPELINED)
+                        .immediate(TransactionCommands::multi)
                         .since("1.2.0", "Begins a transaction."),
-                command("unwatch", 1).immediate(TransactionCommands::unwatch)
+                command("unwatch", 1).with(Trait.PIPELINED).immediate(TransactionCommands::unwatch)
                         .since("2.2.0", "Stops watching all keys."),
                 command("watch", -2).with(Trait.NEVER_QUEUED).keysEvery(1, KeyFlag.RO)
                         .needs(AccessRequirement.KEYS).exclusive(TransactionCommands::watch)
@@ -121,7 +123,7 @@ final class TransactionCommands {
                 var value = ReplyFormats.value(result);
                 watches[index] = new Watch(keys.get(index),
                         value == null ? Revision.NONE : value.modified(),
-                        request.session().server().hasStrictWatches() ? at : null);
+                        request.session().server().has(Capability.STRICT_WATCHES) ? at : null);
                 seen = at;
             } else if (failure == null) {
                 failure = outcome;

@@ -1,22 +1,19 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.api.Command;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.session.CommandContext;
 import org.jspecify.annotations.Nullable;
 
-/// How a command runs, and which other requests of its connection may run at the same time.
-///
-/// A connection sees its own changes in the order of its requests. So reads start when all earlier writes are answered,
-/// writes start when all earlier reads are, and all other commands wait until no request is running. Consecutive writes
-/// run together and share a log entry; consecutive reads share one heartbeat round of the leader.
+/// How a command runs.
 public sealed interface Action {
     /// Replies at once, from the state of this connection or node.
     record Immediate(Answer answer) implements Action {}
 
-    /// Takes time, and runs alone, unless it has the trait [ServedCommand.Trait#RUNS_AS_WRITE].
+    /// Takes time, and runs alone, unless it has the trait [ServedCommand.Trait#PIPELINED].
     ///
     /// @param inTransaction replies at once instead, inside a transaction; null if a transaction cannot contain it
     record Exclusive(Task task, @Nullable Answer inTransaction) implements Action {}
@@ -27,7 +24,7 @@ public sealed interface Action {
     record Writes(CommandPlan.Planner planner,
             CommandDefinition.@Nullable ReadForm readForm) implements Action {}
 
-    /// Runs a script: together with reads if the script cannot write, otherwise together with writes.
+    /// Runs a script, as a read if it cannot write.
     record RunsScript(ScriptStarter starter) implements Action {}
 
     /// Returns null unless the action is one request to the store.
@@ -41,9 +38,6 @@ public sealed interface Action {
         /// Whether the request is a read, as far as this node knows the script at this moment.
         boolean onlyReads(Session session, Arguments arguments);
 
-        /// Whether a read may be sent again as a write: a function can be replaced by one that
-        /// writes, and only the leader runs a script that is slow or lists keys.
-        boolean mayBecomeWrite(Session session);
     }
 
     /// Writes the reply that a command has inside a script, where its own action cannot run.
@@ -63,6 +57,12 @@ public sealed interface Action {
         default void write(Session session, Arguments arguments, ReplyWriter out) {
             writeIn(session, arguments, out);
         }
+    }
+
+    /// An answer that publishes a message.
+    interface Publisher extends SimpleAnswer {
+        /// Returns a write that publishes the message instead, and sets the format of its reply.
+        Command throughLog(RespRequest request);
     }
 
     /// Writes exactly one reply.

@@ -93,20 +93,20 @@ final class AnsweredRequests {
         statistics.spikes().onAnswered(micros);
         if (isSlow) {
             statistics.slowLog().add(micros, arguments, ClientLine.remote(session),
-                    session.name());
+                    session.client().name());
         }
     }
 
     private void logIfDenied(RespRequest request, ServedCommand command) {
         var session = request.session();
-        var context = session.multi().isOpen() ? "multi" : "toplevel";
+        var context = session.multi().isOpen() && !request.isAnswered() ? "multi" : "toplevel";
         var refused = switch (statistics.commands().lastCode()) {
             case "WRONGPASS" -> new Refused("auth", context, "AUTH", userIn(request.arguments()));
             case "NOPERM" -> {
                 var denial = Objects.requireNonNullElse(request.denial(),
                         Denial.ofCommand(command.name()));
                 yield command.permissions().refusalOf(denial, session.access(), request.arguments())
-                        .inLog(context, session.user());
+                        .inLog(context, session.auth().user());
             }
             default -> null;
         };
@@ -122,7 +122,7 @@ final class AnsweredRequests {
 
     private void reportMisses(RespRequest request) {
         var session = request.session();
-        int database = session.database();
+        int database = request.database();
         request.readKeys().limit(MISSES_MAX).forEach(key -> node.store().read(
                 CommandPlan.inDatabase(database, new Read.Count(List.of(key))), Consistency.LOCAL,
                 RespRequest.TIMEOUT, outcome -> {

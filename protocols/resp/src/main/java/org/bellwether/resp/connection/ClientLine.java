@@ -16,7 +16,8 @@ public final class ClientLine {
         var connection = session.connection();
         var subscriptions = session.subscriptions();
         return "id=" + session.id() + " addr=" + remote(session) + " laddr=" + local(session)
-                + " fd=-1 name=" + session.name() + " age=" + session.ageSeconds(now) + " idle="
+                + " fd=-1 name=" + session.client().name() + " age=" + session.ageSeconds(now)
+                + " idle="
                 + connection.idleSeconds(now) + " flags=" + flags(session) + " db="
                 + session.database() + " sub=" + subscriptions.channelCount() + " psub="
                 + subscriptions.patternCount() + " ssub=" + subscriptions.shardChannelCount()
@@ -24,9 +25,11 @@ public final class ClientLine {
                 + session.multi().watchedCount() + " qbuf=0 qbuf-free=0 argv-mem=0 multi-mem="
                 + session.multi().heldBytes() + " rbs=0 rbp=0 obl=0 oll=0 omem="
                 + connection.out().pendingBytes() + " tot-mem=" + connection.recount()
-                + " events=r cmd=" + session.lastCommand() + " user=" + session.user() + " redir="
+                + " events=r cmd=" + session.client().lastCommand() + " user="
+                + session.auth().user() + " redir="
                 + redirect(session) + " resp=" + (connection.isResp3() ? 3 : 2) + " lib-name="
-                + session.library() + " lib-ver=" + session.libraryVersion() + "\n";
+                + session.client().library() + " lib-ver=" + session.client().libraryVersion()
+                + "\n";
     }
 
     private static String flags(Session session) {

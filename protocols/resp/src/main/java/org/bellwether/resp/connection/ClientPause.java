@@ -1,7 +1,6 @@
 package org.bellwether.resp.connection;
 
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of `CLIENT PAUSE` on this node. Requests that it holds back stay in their connections.
 public final class ClientPause {
-    private static final Set<String> PUBLISHING = Set.of("publish", "spublish");
+
     private static final long CHECK_MILLIS = 10;
 
     private final ScheduledExecutorService loop;
@@ -74,6 +73,6 @@ public final class ClientPause {
     }
 
     private static boolean writes(RespRequest request) {
-        return request.runsAsWrite() || request.mayWrite() || PUBLISHING.contains(request.name());
+        return request.runsAsWrite() || request.mayWrite() || request.publishes();
     }
 }

@@ -147,7 +147,7 @@ final class ConnectionPops {
     private boolean dismisses(RespRequest pop) {
         if (!server.dismissal().dismissesWorkers()) return false;
         connection.retire();
-        connection.endSilently();
+        connection.endAfterThis();
         pop.accept(STOPPING);
         return true;
     }

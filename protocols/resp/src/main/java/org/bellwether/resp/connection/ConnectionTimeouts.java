@@ -58,7 +58,7 @@ final class ConnectionTimeouts {
         boolean ignoresReplies = stalled && nowNanos - stalledSinceNanos > silenceMax
                 && (connection.isEnding() || silence > silenceMax);
         long loginMax = session.server().loginTimeout(connection.checksPassword()).toNanos();
-        boolean unauthenticated = session.unauthenticatedNanos(nowNanos) > loginMax
+        boolean unauthenticated = session.auth().unauthenticatedNanos(nowNanos) > loginMax
                 && HandshakeAge.nanos(channel, nowNanos) > loginMax;
         boolean lingered = gracefulClose.isTimedOut(nowNanos, lastReadNanos, bounds.linger(),
                 bounds.silence());

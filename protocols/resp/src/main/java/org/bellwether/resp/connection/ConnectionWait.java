@@ -72,7 +72,7 @@ public final class ConnectionWait {
         Consumer<Outcome> done = outcome -> onOutcome(started, outcome);
         var begun = isOfGroup && StreamWaits.claims(started.arguments())
                 ? groupReads.claimOrWait(started, waiting, done)
-                : session.server().store().await(waiting, session.consistency(), done);
+                : session.server().store().await(waiting, session.reads().next(), done);
         if (request == null) return;
         wait = begun;
         if (isFinal) wait.end();
@@ -132,7 +132,7 @@ public final class ConnectionWait {
     void onSecurityChanged() {
         if (request == null) return;
         var denial = request.denial();
-        if (!connection.session().isAuthenticated()) {
+        if (!connection.session().auth().isAuthenticated()) {
             unblock("NOAUTH Authentication required.");
         } else if (denial != null) {
             unblock(denial.error());

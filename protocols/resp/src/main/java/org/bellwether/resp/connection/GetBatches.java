@@ -87,7 +87,7 @@ final class GetBatches {
         for (var request : received.requests())
             if (get.denial(session.access(), session, request.arguments()) != null) return false;
         if (waiting.isEmpty()) server.loop().execute(this::confirm);
-        waiting.computeIfAbsent(session.consistency(), _ -> new ArrayList<>())
+        waiting.computeIfAbsent(session.reads().next(), _ -> new ArrayList<>())
                 .add(new Gets(connection, received, arrivedNanos));
         return true;
     }
@@ -111,7 +111,7 @@ final class GetBatches {
                 byLoop.computeIfAbsent(connection.channel().eventLoop(), _ -> new ArrayList<>())
                         .add(gets);
             } else {
-                connection.onBatchRefused(RespRequest.isNoLeader(confirmation));
+                connection.onBatchRefused(confirmation);
             }
         }
         byLoop.forEach(this::send);
@@ -135,7 +135,7 @@ final class GetBatches {
             gets.valueBytes += applied.valueBytes();
             if (gets.valueBytes > VALUE_BYTES_MAX) return false;
             gets.results.add(applied.result());
-            session.onSeen(applied.at(), false);
+            session.reads().onSeen(applied.at(), false);
         }
         return true;
     }

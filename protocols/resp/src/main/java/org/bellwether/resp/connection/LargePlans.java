@@ -30,7 +30,7 @@ final class LargePlans {
                 && request.action() instanceof Action.Writes;
     }
 
-    /// The connection starts no later request until this one is planned.
+    /// The request must run alone.
     static void start(RespRequest request, CommandPlan.Planner planner) {
         var session = request.session();
         var context = new Context(session.database(), session.clusterMillis(),
@@ -43,7 +43,7 @@ final class LargePlans {
             var _ = planned.step().bytes();
             return planned;
         });
-        session.connection().writes().hold();
+
         PLANNING.execute(() -> {
             plan.run();
             session.server().loop().execute(() -> finish(request, plan));
@@ -52,7 +52,7 @@ final class LargePlans {
 
     private static void finish(RespRequest request, Future<CommandPlan> plan) {
         var connection = request.session().connection();
-        connection.writes().release();
+
         if (plan.state() == Future.State.FAILED) {
             if (plan.exceptionNow() instanceof CommandError refused) {
                 request.refuse(refused);

@@ -3,34 +3,36 @@ package org.bellwether.resp.connection;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.stream.Stream;
-import org.bellwether.frontend.connections.ClientMemory;
+import org.bellwether.api.Limits;
+import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.pubsub.PushConnection;
 import org.jspecify.annotations.Nullable;
 
-/// The unanswered requests of one connection: first the started ones, in the order of their replies, then the waiting
-/// ones. [Action] defines which requests run at the same time.
+/// The unanswered requests of one connection: first the started ones, in the order of their
+/// replies, then the waiting ones.
+///
+/// To start a request is to check and plan it; `RequestOrder` decides when it reaches the store.
+/// *Pipelined* requests start while others run. The rest, such as `WATCH`, `AUTH` and blocking
+/// commands, run alone.
 final class PendingRequests {
-    /// Limit for the expected replies of reads if memory is scarce, unless it is a single read.
-    private static final int SCARCE_REPLIES_BYTES = 64 * 1024;
+    /// A started request takes this much more, for its plan and its place in the order.
+    private static final int PLAN_BYTES = 128;
+    private static final int STARTED_MAX = 4 * Limits.RESP_PIPELINE_MAX;
 
     private final RespBounds bounds;
-    private final ClientMemory allClients;
+    private final ConnectionStore store;
     private final RequestMemory memory;
     private final ScriptWindow scripts = new ScriptWindow();
     private final Deque<RespRequest> waiting = new ArrayDeque<>();
     private final Deque<RespRequest> started = new ArrayDeque<>();
     private long startedBytes;
-    private int startedKeys;
-    /// The size of a reply for each key, as far as recent ones tell.
-    private long replyBytesPerKey;
+    private boolean isFirstAlone;
     private long readsStarted;
     private long readsAnswered;
-    /// Whether one of the started reads was sent again as a write.
-    private boolean hasRepeatedRead;
 
-    PendingRequests(RespBounds bounds, ClientMemory allClients, RequestMemory memory) {
+    PendingRequests(RespBounds bounds, ConnectionStore store, RequestMemory memory) {
         this.bounds = bounds;
-        this.allClients = allClients;
+        this.store = store;
         this.memory = memory;
     }
 
@@ -44,7 +46,8 @@ final class PendingRequests {
 
     /// Memory of the requests with their arguments, in bytes.
     long heldBytes() {
-        return memory.argumentBytes() + (long) RequestMemory.REQUEST_BYTES * size();
+        return memory.argumentBytes() + (long) RequestMemory.REQUEST_BYTES * size()
+                + (long) PLAN_BYTES * started.size();
     }
 
     boolean hasWaiting() {
@@ -76,39 +79,20 @@ final class PendingRequests {
         waiting.clear();
     }
 
-    /// The first started request decides: only requests of its kind may start beside it.
     boolean mayStart(RespRequest next) {
-        var first = started.peekFirst();
-        if (first == null) return true;
-        if (!scripts.hasRoomFor(next)) return false;
-        return !first.blocks() && !next.blocks() && switch (first.action()) {
-            case Action.Reads _ -> mayJoinReads(next);
-            case Action.Writes _ -> mayJoinWrites(next);
-            case Action.Exclusive _ -> first.runsAsWrite() && mayJoinWrites(next);
-            case Action.Immediate _ -> false;
-            case Action.RunsScript _ ->
-                first.onlyReads() ? mayJoinReads(next) : mayJoinWrites(next);
-        };
+        return started.isEmpty() || (!isFirstAlone && started.size() < STARTED_MAX
+                && startedBytes + next.bytes() <= bounds.startedBytes() && isPipelined(next)
+                && (next.joinsTransaction() || scripts.hasRoomFor(next)));
     }
 
-    /// A read that may turn into a write runs only beside others of that kind, which can all follow it in their order.
-    private boolean mayJoinReads(RespRequest next) {
-        if (hasRepeatedRead || next.mayBecomeWrite() != started.getFirst().mayBecomeWrite())
-            return false;
-        return next.onlyReads() && startedKeys < bounds.readsMax() && hasRoomForReply();
-    }
-
-    private boolean mayJoinWrites(RespRequest next) {
-        // While it is planned, an earlier write could begin a second step, which it would overtake.
-        if (LargePlans.takes(next)) return false;
-        return next.runsAsWrite() && startedBytes + next.bytes() <= bounds.startedBytes();
-    }
-
-    /// A read whose reply does not fit into memory is refused, so few large values are read at the same time.
-    private boolean hasRoomForReply() {
-        long expected = startedKeys * replyBytesPerKey;
-        return expected < SCARCE_REPLIES_BYTES
-                || expected < bounds.unsentBytesMax() && !allClients.isScarce();
+    /// Asked before the request starts.
+    private static boolean isPipelined(RespRequest request) {
+        if (request.command() == null || request.joinsTransaction()) return true;
+        if (request.isExec()) return request.session().multi().isPlainWrite();
+        var action = request.action();
+        return action instanceof Action.Immediate || action instanceof Action.Exclusive
+                ? request.is(ServedCommand.Trait.PIPELINED) || request.publishes()
+                : !request.blocks() && !LargePlans.takes(request);
     }
 
     ScriptWindow scripts() {
@@ -118,7 +102,7 @@ final class PendingRequests {
     /// Returns the started writes that have no outcome yet. Blocking commands do not count.
     Stream<RespRequest> runningWrites() {
         return started.stream().filter(each -> (each.runsAsWrite() || each.isExec())
-                && !each.blocks() && !each.isAnswered());
+                && !each.blocks() && !hasReply(each));
     }
 
     boolean isIdle() {
@@ -127,18 +111,21 @@ final class PendingRequests {
 
     void onStarted(RespRequest request) {
         if (request.isRead() && !request.blocks()) readsStarted++;
-        started.addLast(request);
+        if (started.isEmpty()) isFirstAlone = !isPipelined(request);
         scripts.onStarted(request);
+        add(request);
+    }
+
+    /// Keeps the reply of a request that has run at once, until those before it are written.
+    void onAnsweredEarly(RespRequest request, byte[] reply) {
+        request.setEarlyReply(reply);
+        memory.keepEarlyReply(request, reply.length);
+        add(request);
+    }
+
+    private void add(RespRequest request) {
+        started.addLast(request);
         startedBytes += request.bytes();
-        startedKeys += request.keyCount();
-    }
-
-    void onReadRepeated() {
-        hasRepeatedRead = true;
-    }
-
-    boolean hasRepeatedRead() {
-        return hasRepeatedRead;
     }
 
     /// A read that waits for data counts only from its result on, because invalidations wait for running reads.
@@ -154,19 +141,19 @@ final class PendingRequests {
 
     boolean isFirstAnswered() {
         var first = started.peekFirst();
-        return first != null && first.isAnswered();
+        return first != null && hasReply(first);
+    }
+
+    private static boolean hasReply(RespRequest request) {
+        return request.isAnswered() || request.earlyReply() != null;
     }
 
     RespRequest removeFirst() {
         var first = started.removeFirst();
-        scripts.onEnded(first);
-        hasRepeatedRead &= !started.isEmpty();
+        if (first.earlyReply() == null) scripts.onEnded(first);
         startedBytes -= first.bytes();
-        startedKeys -= first.keyCount();
-        long size = first.keyCount() == 1
-                ? first.resultBytes
-                : first.resultBytes / first.keyCount();
-        replyBytesPerKey = Math.max(size, replyBytesPerKey - replyBytesPerKey / 8);
+        var step = first.step();
+        if (step != null) store.onReplied(step);
         memory.release(first);
         return first;
     }

@@ -13,10 +13,14 @@ import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.CommandKind;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.config.RespBounds;
+import org.bellwether.resp.session.WatchedKey;
 
 /// The commands that a connection has queued since `MULTI`, and the keys that it watches. The store does not know
 /// of a watch: its revisions are kept here, and the leader checks them before it executes the transaction.
 public final class QueuedTransaction {
+    /// `EXEC` plans so many commands in one turn of the loop.
+    public static final int TURN_COMMANDS_MAX = 4_096;
     /// A transaction leaves this fraction of the memory for clients to the others.
     private static final int SPARED_SHARE = 8;
 
@@ -60,7 +64,7 @@ public final class QueuedTransaction {
 
     public long heldBytes() {
         return bytes + watchedBytes + (long) RequestMemory.REQUEST_BYTES * queued.size()
-                + (long) RequestMemory.KEY_BYTES * watched.size();
+                + (long) RespBounds.KEY_BYTES * watched.size();
     }
 
     public boolean isOpen() {
@@ -147,6 +151,17 @@ public final class QueuedTransaction {
     /// Whether a transaction is open that may exceed the usual limits.
     boolean mayGrowLarge() {
         return open && Capability.LARGE_REQUESTS.isIn(server.store());
+    }
+
+    /// Whether `EXEC` passes one write to the store at once, and changes nothing in the session.
+    boolean isPlainWrite() {
+        if (queued.size() > TURN_COMMANDS_MAX || isLarge()) return false;
+        for (var each : queued) {
+            if (each.action() instanceof Action.Exclusive
+                    || (each.action() instanceof Action.Immediate && !each.publishes()))
+                return false;
+        }
+        return true;
     }
 
     boolean isLarge() {

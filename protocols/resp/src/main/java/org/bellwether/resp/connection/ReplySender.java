@@ -6,6 +6,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.frontend.connections.SlicedWrites;
+import org.bellwether.resp.protocol.MessageOrder;
 import org.bellwether.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,8 @@ final class ReplySender {
     /// Whether a reply was left out. The client would take any later reply for that one.
     private boolean isSilent;
     private boolean hasSentLast;
+    /// Whether a request has failed without a reply.
+    private boolean hasDroppedRequest;
 
     ReplySender(Session session, PendingRequests pending, MessageOrder order,
             GracefulClose gracefulClose) {
@@ -54,7 +57,7 @@ final class ReplySender {
     /// Whether the client must read before more replies are written.
     boolean isClogged() {
         return !connection.channel().isWritable()
-                || out.pendingBytes() >= unsentBytesMax(session.isAuthenticated());
+                || out.pendingBytes() >= unsentBytesMax(session.auth().isAuthenticated());
     }
 
     long unsentBytes() {
@@ -75,21 +78,35 @@ final class ReplySender {
         session.tracking().sendInvalidations();
         while (pending.isFirstAnswered() && !isClogged()) {
             var first = pending.removeFirst();
-            if (connection.hidesErrorOf(first)) {
-                isSilent = true;
-                if (!first.blocks()) connection.onRequestDropped();
-                connection.endSilently();
-            }
-            isSilent |= connection.pops().withholds(first, isSilent);
-            long errors = out.errorCount();
-            order.beginReply();
-            first.writeReply(out);
-            server.answered().add(first, out.errorCount() - errors, server.turnNanos());
-            order.endReply(isSilent || first.isMute());
-            pending.onReplied(first);
-            if (RespRequest.isNoLeader(first.outcome())) connection.onNoLeaderFound();
+            var early = first.earlyReply();
+            if (early == null)
+                writeReply(first);
+            else if (!isSilent) out.append(early);
             session.tracking().sendInvalidations();
         }
+    }
+
+    private void writeReply(RespRequest first) {
+        if (connection.hidesErrorOf(first)) {
+            isSilent = true;
+            hasDroppedRequest = true;
+            if (!first.blocks()) connection.onRequestDropped();
+            connection.endSilently();
+        }
+        isSilent |= connection.pops().withholds(first, isSilent);
+        if (announcesDroppedWrite(first)) return;
+        long errors = out.errorCount();
+        order.beginReply();
+        first.writeReply(out);
+        server.answered().add(first, out.errorCount() - errors, server.turnNanos());
+        order.endReply(isSilent || first.isMute());
+        pending.onReplied(first);
+        connection.store().noteOutcome(first.outcome());
+    }
+
+    /// A message is dropped with the requests before it, because it may tell of their changes.
+    private boolean announcesDroppedWrite(RespRequest request) {
+        return hasDroppedRequest && request.publishes();
     }
 
     /// Sends the written replies.
@@ -122,10 +139,12 @@ final class ReplySender {
         }
     }
 
-    /// Writes the reply of a committed transaction or script although the client has disconnected, because commands such as
-    /// `PUBLISH` run while the reply is written.
+    /// Writes a reply although the client has disconnected, if that publishes messages.
     void finishWithoutClient(RespRequest request) {
-        if (!request.hasEffectsInReply()) return;
+        hasDroppedRequest |= request.isInterrupted();
+        if (!request.isAnswered() || announcesDroppedWrite(request)
+                || !(request.hasEffectsInReply() || request.publishes()))
+            return;
         try {
             request.writeReply(out);
         } catch (RuntimeException broken) {

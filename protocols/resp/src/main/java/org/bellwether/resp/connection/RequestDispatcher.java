@@ -5,6 +5,7 @@ import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.connection.ServedCommand.Trait;
+import org.bellwether.resp.protocol.MessageOrder;
 import org.bellwether.resp.protocol.RespWriter;
 
 /// Starts the requests of one connection. Each is refused, redirected, queued for a transaction, answered at once, or passed
@@ -40,7 +41,7 @@ final class RequestDispatcher {
         server.counters().commands++;
         // An invalid request gets its own error in every state of the connection.
         var command = request.command();
-        if (command != null && !session.admit(command, request.arguments())) {
+        if (command != null && !session.auth().admit(command, request.arguments())) {
             refuse(request, "NOAUTH Authentication required.");
             return;
         }
@@ -57,8 +58,7 @@ final class RequestDispatcher {
         if (monitors.isActive() && command != null && !command.is(CommandFlag.ADMIN)
                 && request.denial() == null)
             monitors.show(session.database(), ClientLine.remote(session), request.arguments());
-        boolean isNeverQueued = command == null ? request.isExec() : command.is(Trait.NEVER_QUEUED);
-        if (multi.isOpen() && !isNeverQueued) {
+        if (request.joinsTransaction()) {
             answer(request, (_, _, reply) -> multi.queue(request, reply));
             return;
         }
@@ -68,12 +68,12 @@ final class RequestDispatcher {
         }
         switch (request.action()) {
             case Action.Immediate(var answer) -> {
-                if (isPermitted(request)) answer(request, answer);
+                if (answer instanceof Action.Publisher publisher && !pending.isIdle())
+                    startChecked(request, it -> it.submit(new MessageStep(it, publisher)));
+                else if (isPermitted(request)) answer(request, answer);
             }
             case Action.Exclusive(var task, var _) -> {
-                if (request.runsAsWrite())
-                    startChecked(request, task);
-                else if (isPermitted(request)) start(request, task);
+                if (isPermitted(request)) start(request, task);
             }
             case Action.Reads(var planner) -> start(request, planner);
             case Action.Writes(var planner, var _) -> start(request, planner);
@@ -120,9 +120,10 @@ final class RequestDispatcher {
         return true;
     }
 
-    /// Replies at once. No other request is running.
+    /// Runs the request at once. Its reply waits for those of the running requests.
     private void answer(RespRequest request, Action.Answer answer) {
         long errors = out.errorCount();
+        int start = out.pendingBytes();
         order.beginReply();
         try {
             answer.write(session, request.arguments(), out);
@@ -130,8 +131,11 @@ final class RequestDispatcher {
             out.error(refused.reply());
         }
         server.answered().add(request, out.errorCount() - errors, System.nanoTime());
-        order.endReply(session.isMute());
-        memory.release(request);
+        order.endReply(session.replies().isMute());
+        if (pending.isIdle())
+            memory.release(request);
+        else
+            pending.onAnsweredEarly(request, out.takeAfter(start));
     }
 
     private void start(RespRequest request, Action.Task task) {
@@ -152,7 +156,6 @@ final class RequestDispatcher {
         }
     }
 
-    /// Other requests may be running, so a refusal waits for its turn like any reply.
     private void startChecked(RespRequest request, Action.Task task) {
         start(request, (Action.Task) it -> {
             var denial = session.access().isAdmin() ? null : it.denialBeforeStart();

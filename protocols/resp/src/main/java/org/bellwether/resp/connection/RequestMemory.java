@@ -7,6 +7,7 @@ import org.bellwether.api.Result;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.LargeRequest;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.config.RespBounds;
 import org.jspecify.annotations.Nullable;
 
 /// Takes and releases the memory of the requests of one connection.
@@ -17,20 +18,19 @@ import org.jspecify.annotations.Nullable;
 /// - **Reply:** [PendingRequests#removeFirst] releases the request when its reply is next. The
 ///   reservation lasts until the reply has left the socket.
 /// - **Refusal:** An error is a reply like any other. [RequestDispatcher] releases the requests
-///   that it answers or refuses without starting them.
+///   that it answers or refuses while no other is running.
 /// - **Closed connection:** [PendingRequests#dropWaiting] releases the requests that have not
 ///   started. The store still holds the started ones, so `removeFirst` releases each of them when
 ///   its outcome has arrived. [#close] releases the reservations that belong to no such request.
 /// - **`MULTI`:** `QUEUED` is a reply, after which [QueuedTransaction#heldBytes] counts the
-///   arguments. A large transaction has one reservation, which passes to its `EXEC`. If no `EXEC`
-///   starts, [#releaseTransaction] releases it.
+///   arguments until `EXEC` does. A large transaction has one reservation, which passes to its
+///   `EXEC` too. If none starts, [#releaseTransaction] releases it.
 ///
 /// The amounts of a single request are fields of [RespRequest], which saves an object per request.
 final class RequestMemory {
     /// A request takes this much beside its arguments: its object, their list, a place in a queue.
     static final int REQUEST_BYTES = 128;
-    /// A key in a list takes this much beside its bytes.
-    static final int KEY_BYTES = 48;
+
     /// An argument takes this much beside its bytes, for the array header and the reference.
     private static final int ARGUMENT_BYTES = 24;
     /// A larger reply to a write takes a reservation, so later writes may wait until it is read.
@@ -91,8 +91,10 @@ final class RequestMemory {
                 connection::activate);
     }
 
-    /// Passes the reservation of the transaction, if there is one, to its `EXEC`.
+    /// Passes the memory of the transaction, and its reservation if there is one, to its `EXEC`.
     void onExecStarting(RespRequest exec, long transactionBytes) {
+        exec.addBytes(Math.toIntExact(transactionBytes));
+        argumentBytes += transactionBytes;
         if (ofTransaction == null) return;
         pass(ofTransaction, exec, transactionBytes);
         ofTransaction = null;
@@ -155,6 +157,11 @@ final class RequestMemory {
         return outcome;
     }
 
+    void keepEarlyReply(RespRequest request, int bytes) {
+        quota.addReply(bytes);
+        request.resultBytes = bytes;
+    }
+
     Outcome outOfMemory() {
         return new Outcome.Overloaded(Outcome.Busy.FULL, "replies and requests of all Redis clients"
                 + " take more than " + server.memory().bytesMax() + " bytes");
@@ -162,7 +169,7 @@ final class RequestMemory {
 
     private static long bytesOf(Outcome outcome) {
         return outcome instanceof Outcome.Applied(Result.TypedPage page, var _)
-                ? outcome.valueBytes() + (long) KEY_BYTES * page.keys().size()
+                ? outcome.valueBytes() + (long) RespBounds.KEY_BYTES * page.keys().size()
                 : outcome.valueBytes();
     }
 

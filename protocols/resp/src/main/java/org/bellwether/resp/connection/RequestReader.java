@@ -8,6 +8,7 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.protocol.MissingCommands;
 import org.bellwether.resp.protocol.ParseResult;
 import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RequestLimits;
@@ -154,7 +155,7 @@ final class RequestReader {
     private ParseResult next(ReceivedBytes received, ByteBuffer incoming) {
         var whole = received.requestAt(received.bytes().readerIndex() - incoming.remaining());
         if (whole == null || whole.end() - whole.start() > incoming.remaining()
-                || parser.isUnderway() || !connection.session().isAuthenticated())
+                || parser.isUnderway() || !connection.session().auth().isAuthenticated())
             return parser.next(incoming);
         incoming.position(incoming.position() + whole.end() - whole.start());
         return new ParseResult.Request(whole.arguments());
@@ -208,7 +209,7 @@ final class RequestReader {
     /// Tells the store which keys follow. Linearizable reads are excluded: they first wait for a majority.
     private void prefetch(List<RespRequest> together) {
         if (together.size() < 2
-                || connection.session().consistency() instanceof Consistency.Linearizable)
+                || connection.session().reads().next() instanceof Consistency.Linearizable)
             return;
         var expected = new ArrayList<Bytes>(together.size());
         for (var request : together) {

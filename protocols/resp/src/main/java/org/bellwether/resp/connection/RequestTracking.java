@@ -47,8 +47,8 @@ final class RequestTracking {
         tracking.onRead(readKeys);
     }
 
-    /// Tracks the keys again, because a change during the read has ended their tracking.
-    void onAnswered() {
+    /// Tracks the keys again, because a change before or during the read has ended their tracking.
+    void renew() {
         tracking.onRead(readKeys);
     }
 

@@ -6,9 +6,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.bellwether.api.Outcome;
 import org.bellwether.frontend.connections.ClientConnection;
 import org.bellwether.frontend.connections.ClientMemory;
 import org.bellwether.frontend.connections.ClientQuota;
@@ -17,18 +19,20 @@ import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.frontend.connections.UnreadReplies;
 import org.bellwether.frontend.security.Login;
+import org.bellwether.resp.protocol.MessageOrder;
 import org.bellwether.resp.protocol.ParseResult;
 import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.protocol.RespWriter;
 import org.bellwether.resp.pubsub.PushConnection;
+import org.bellwether.resp.session.CeleryDetector;
 import org.jspecify.annotations.Nullable;
 
 /// One connection of a Redis client. It passes the requests from [RequestReader] to [RequestDispatcher], and lets
 /// [ReplySender] send the replies at the end of each turn of the event loop.
 ///
-/// [Action] defines which requests run at the same time. While too much is pending, or the store is busy with earlier
-/// writes, nothing is read from the socket, so the client's send buffer fills up.
+/// While too much is pending, or the store is busy with earlier writes, nothing is read from the
+/// socket, so the client's send buffer fills up.
 ///
 /// While the client does not read its replies, no request starts. Reading stops, too, but not for long: many clients send
 /// their whole pipeline before they read the first reply ([UnreadReplies]). [ClientMemory] limits what they can send.
@@ -48,6 +52,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final PendingRequests pending;
     private final ClientQuota quota;
     private final ClientWrites writes;
+    private final ConnectionStore store;
     private final ConnectionWait blocking = new ConnectionWait(this);
     private final RequestMemory memory;
     private final ConnectionPops pops;
@@ -60,9 +65,6 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private @Nullable RequestDispatcher dispatcher;
     private @Nullable ReplySender sender;
 
-    /// Whether a request waited for a leader until its timeout. The requests behind it then fail at once, so that the
-    /// timeouts do not add up.
-    private boolean foundNoLeader;
     /// Whether the end of this turn will run this connection.
     private boolean active;
     /// Whether no request follows the pending ones.
@@ -87,7 +89,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         this.quota = new ClientQuota(server.memory(), server.bounds().unsentBytesMax());
         this.writes = new ClientWrites(server.writes(), this::activate);
         this.memory = new RequestMemory(server, this, quota);
-        this.pending = new PendingRequests(server.bounds(), server.memory(), memory);
+        this.store = new ConnectionStore(server, this, writes, quota);
+        this.pending = new PendingRequests(server.bounds(), store, memory);
         this.unreadReplies = new UnreadReplies(server.memory(), this, this::activate);
         this.timeouts = new ConnectionTimeouts(this, reader, pending, gracefulClose);
     }
@@ -107,7 +110,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        setLimits(session().isAuthenticated());
+        setLimits(session().auth().isAuthenticated());
         if (server.clientPort().hasStopped()) {
             close();
             return;
@@ -121,9 +124,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        // As in Redis, a client may send commands and leave.
+        store.order().advance();
         closed = true;
-        ending = true;
-        pending.dropWaiting();
+        dropUnsent();
         blocking.onClientGone();
         pops.onClosed();
         sender().release();
@@ -148,7 +152,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         if (ending) onRequestDropped();
         if (bytes.hasOnlyGets() && joinsBatch(bytes)) return;
         server.turnLimit().begin(timeouts.lastReadNanos());
-        if (pending.isEmpty()) foundNoLeader = false;
+        if (pending.isEmpty()) store.onIdle();
         reader.read(bytes);
         if (isRetiring) server.dismissal().onRequests(this);
         writes.received(reader.isReceivingLargeRequest() ? 0 : reader.heldBytes());
@@ -181,9 +185,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     /// The requests are read as usual, at the end of the turn.
-    void onBatchRefused(boolean lacksLeader) {
+    void onBatchRefused(Outcome confirmation) {
         reader.endBatch(false);
-        foundNoLeader = lacksLeader;
+        store.onIdle();
+        store.noteOutcome(confirmation);
         batchesToSkip = BATCHES_SKIPPED;
         activate();
     }
@@ -235,15 +240,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return sender().isClogged();
     }
 
-    /// Whether an earlier request waited for a leader until its timeout, and there is still none.
-    boolean isLeaderless() {
-        // After the next loss of the leader, a request waits again, even if requests were pending all the time.
-        if (foundNoLeader && server.store().node().leaderServes()) foundNoLeader = false;
-        return foundNoLeader;
-    }
-
-    void onNoLeaderFound() {
-        foundNoLeader = true;
+    ConnectionStore store() {
+        return store;
     }
 
     // Memory.
@@ -330,6 +328,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
                     advance();
                     if (reader.hasUnparsed()) readOn();
                     send();
+                    store.order().advance();
                 } while (pending.isFirstAnswered() && !isClogged());
                 recount();
             } catch (Throwable broken) {
@@ -355,13 +354,15 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Whether a client that has not logged in waits for a reply, which can be that to its password.
     boolean checksPassword() {
-        return !session().isAuthenticated() && !pending.isEmpty();
+        return !session().auth().isAuthenticated() && !pending.isEmpty();
     }
 
     private void advance() {
         do {
             sender().writeReplies();
-        } while (startWaiting());
+            startWaiting();
+            store.order().advance();
+        } while (pending.isFirstAnswered() && !isClogged());
     }
 
     /// Celery records each job through another connection than the one that pops.
@@ -371,9 +372,15 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Closes the connection without another reply.
     void endSilently() {
+        dropUnsent();
+        gracefulClose.expectInput();
+    }
+
+    /// Ends the connection's requests with those that the store has.
+    private void dropUnsent() {
         ending = true;
         pending.dropWaiting();
-        gracefulClose.expectInput();
+        store.order().cancel();
     }
 
     /// Whether the client must see a closed connection in place of this request's error.
@@ -382,15 +389,11 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
                 && request.isInterrupted();
     }
 
-    /// @return whether a request was started
-    private boolean startWaiting() {
-        boolean started = false;
+    private void startWaiting() {
         for (var next = next(); next != null; next = next()) {
             next.setStarted(server.turnNanos());
             initialized(dispatcher).start(next);
-            started = true;
         }
-        return started;
     }
 
     private @Nullable RespRequest next() {
@@ -415,7 +418,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private boolean isFull() {
         if (writes.stopsReading() || reader.hasUnparsed() || reader.hasUsedUpTurn()) return true;
         var bounds = server.bounds();
-        boolean authenticated = session().isAuthenticated();
+        boolean authenticated = session().auth().isAuthenticated();
         // Only a connection that reads notices that its client is gone.
         if (authenticated && (unreadReplies.letReadOn() || blocking.isBlocked())) return false;
         if (reader.awaitsMemory(pending.isEmpty())) return true;
@@ -457,6 +460,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        // The commands before a reset run, like those before a close.
+        if (cause instanceof IOException) store.order().advance();
         fail(cause);
     }
 
@@ -469,9 +474,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Closes the connection at once. Started requests continue, and their results are dropped.
     public void close() {
-        ending = true;
         closed = true;
-        pending.dropWaiting();
+        dropUnsent();
         blocking.onClientGone();
         quota.close();
         writes.close();
@@ -519,8 +523,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// Sends the replies that are ready, then closes the connection.
     public void flushAndClose() {
         isStopping = true;
-        ending = true;
-        pending.dropWaiting();
+        dropUnsent();
         retire();
         endTurn();
         GracefulClose.whenSent(channel());
@@ -552,7 +555,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public Login login() {
-        return session().login();
+        return session().auth().login();
     }
 
     @Override
@@ -594,14 +597,6 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return pending.scripts();
     }
 
-    void onReadRepeated() {
-        pending.onReadRepeated();
-    }
-
-    boolean hasRepeatedRead() {
-        return pending.hasRepeatedRead();
-    }
-
     /// Whether a command waits for data, for replicas, or for the end of a pause.
     public boolean isBlocked() {
         var first = pending.first();
@@ -628,7 +623,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public boolean hasLoggedIn() {
-        return session().isAuthenticated()
+        return session().auth().isAuthenticated()
                 && (login() != Login.OPEN || server.config().password() != null);
     }
 

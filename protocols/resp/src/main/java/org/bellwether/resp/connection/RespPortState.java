@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,11 +24,15 @@ import org.bellwether.frontend.connections.RateLimitedLogger;
 import org.bellwether.frontend.connections.WriteQueue;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.redis.command.CommandTable;
+import org.bellwether.resp.config.RespBounds;
+import org.bellwether.resp.config.RespConfig;
+import org.bellwether.resp.nodes.ReplicaWaits;
 import org.bellwether.resp.protocol.LargeRequests;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.pubsub.Channels;
 import org.bellwether.resp.pubsub.KeyspaceEvents;
 import org.bellwether.resp.pubsub.TrackedKeys;
+import org.bellwether.resp.session.Cursors;
 import org.bellwether.resp.statistics.Counters;
 import org.bellwether.resp.statistics.Rates;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +77,7 @@ public final class RespPortState {
     private Predicate<Channel> hasDeclinedTls = _ -> false;
     private List<RespConnection> active = new ArrayList<>();
     private @Nullable NodeId lastLeader;
-    private boolean hasStrictWatches;
+    private final Set<Capability> capabilities = EnumSet.noneOf(Capability.class);
     private long lastLeaderNanos;
     private long turnNanos = System.nanoTime();
     /// Set by the thread that binds the port.
@@ -294,9 +299,9 @@ public final class RespPortState {
     }
 
     /// Asks the cluster only until it has the capability, because that takes a view of all members.
-    public boolean hasStrictWatches() {
-        if (!hasStrictWatches) hasStrictWatches = Capability.STRICT_WATCHES.isIn(store);
-        return hasStrictWatches;
+    public boolean has(Capability capability) {
+        return capabilities.contains(capability)
+                || (capability.isIn(store) && capabilities.add(capability));
     }
 
     public RespNode node() {
@@ -407,7 +412,7 @@ public final class RespPortState {
 
     /// Half of the names are reserved for authenticated clients.
     public void addMasterName(String name, Session client) {
-        int namesMax = Limits.RESP_MASTER_NAMES_MAX / (client.isAuthenticated() ? 1 : 2);
+        int namesMax = Limits.RESP_MASTER_NAMES_MAX / (client.auth().isAuthenticated() ? 1 : 2);
         if (masterNames.size() < namesMax) masterNames.add(name);
     }
 }

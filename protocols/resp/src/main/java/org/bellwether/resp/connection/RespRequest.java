@@ -3,15 +3,13 @@ package org.bellwether.resp.connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.frontend.connections.LargeRequest;
 import org.bellwether.redis.command.CommandFlag;
@@ -25,20 +23,19 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.permissions.Denial;
 import org.jspecify.annotations.Nullable;
 
-/// Carries one request to the store, and keeps the answer until the reply is written. The request
-/// is itself the callback of the store, which saves an object.
+/// One request from its arrival until its reply is written. A command answers it, or gives it a
+/// [StoreStep] whose outcome does.
 ///
 /// The connection writes the reply at the end of the turn. An error while a reply is written
 /// therefore cannot stop the node, which calls this object while it applies log entries.
 ///
 /// [RequestMemory] takes and releases the memory of a request, [RequestTracking] serves clients
 /// that cache keys, and [AnsweredRequests] keeps the statistics.
-public final class RespRequest implements ReadCaller, PatientCaller {
+public final class RespRequest implements Consumer<Outcome> {
     /// HTTP requests have the same default timeout.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(30);
-    private static final Outcome NO_LEADER = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
-            "there is no leader, and an earlier request of this connection has waited for one");
+
     private static final String EXEC = "exec";
     private static final String WATCH = "watch";
 
@@ -51,7 +48,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     private final boolean isCacheable;
     /// A command without keys counts as one key.
     private final int keyCount;
-    private final int bytes;
+    private int bytes;
     private final boolean isExec;
     private final boolean blocks;
     /// An invalid request is answered with this error.
@@ -62,8 +59,11 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     private @Nullable Outcome outcome;
     private @Nullable Reply reply;
     private boolean writes;
-    /// A script can turn out to be a write, but it stays in the group in which it has started.
-    private boolean startedAsRead;
+    private @Nullable StoreStep step;
+    /// The reply of a request that has run ahead of the replies before it.
+    private byte @Nullable [] earlyReply;
+    /// A later `SELECT` changes that of the session before the reply is written.
+    private int database;
     private boolean mute;
     private long arrivedNanos;
     private long startedNanos;
@@ -185,6 +185,10 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return tracking;
     }
 
+    void renewTracking() {
+        if (tracking != null) tracking.renew();
+    }
+
     /// Whether the request waits for an `EXEC`.
     boolean isQueued() {
         return state == State.QUEUED;
@@ -212,46 +216,51 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     }
 
     /// A request that has reserved memory is a large one.
-    private Duration timeout() {
+    Duration timeout() {
         return large == null ? TIMEOUT : LARGE_TIMEOUT;
     }
 
     public void write(Command command, Duration timeout, ReplyFormat format) {
         this.format = format;
         writes = true;
-        var denied = denied(session().access().check(command));
-        if (denied != null) {
-            accept(denied);
-            return;
-        }
+        if (!isAllowed(session().access().check(command))) return;
         if (command instanceof Command.Change) {
             // The store of the user writes the audit log.
-            session().store().write(command, Ack.QUORUM, timeout, this);
-        } else if (connection.isLeaderless()) {
-            accept(NO_LEADER);
+            session().auth().store().write(command, Ack.QUORUM, timeout, this);
         } else {
-            var sent = session().tracking().sparesOwnWrites()
-                    ? tracking().withProbe(command)
-                    : command;
-            connection.writes().write(sent, Ack.QUORUM, timeout, this);
+            submit(new WriteStep(this, command, timeout));
         }
     }
 
-    /// Sends a request again that has run as a read, and has turned out to be a write; see
-    /// [Action.ScriptStarter#mayBecomeWrite].
-    public void repeatAsWrite(Command command, ReplyFormat format) {
-        connection.onReadRepeated();
-        write(command, format);
-    }
-
-    /// Whether an earlier request that runs together with this one was [repeated][#repeatAsWrite].
-    public boolean followsRepeatedRead() {
-        return connection.hasRepeatedRead();
-    }
-
-    public void read(Read read, ReplyFormat format) {
+    /// Runs a script that only reads. Its commands are checked while it runs.
+    ///
+    /// @param needsLeader whether it must run again as a write after this outcome
+    public void readScript(Bytes code, ReplyFormat format, Predicate<Outcome> needsLeader) {
         this.format = format;
-        read(read, this);
+        if (isAllowed(session().access().check(new Read.Program(code))))
+            submit(new ReadingScriptStep(this, code, needsLeader));
+    }
+
+    private void read(Read.Plain read, ReplyFormat format) {
+        this.format = format;
+        var access = session().access();
+        boolean isOfMany = read instanceof Read.GetMany
+                || read instanceof Read.InDatabase(var _, Read.GetMany _);
+        if (isAllowed(isOfMany ? access.checkEach(read.keys()) : access.check(read)))
+            submit(new ReadStep(this, read));
+    }
+
+    void submit(StoreStep only) {
+        if (step != null) throw new IllegalStateException(name() + " has two steps");
+        step = only;
+        connection.store().order().add(only);
+        connection.activate();
+    }
+
+    /// Returns null unless the request has a place in its connection's order.
+    @Nullable
+    StoreStep step() {
+        return step;
     }
 
     /// Reads with the consistency of this connection, for a command that takes several steps.
@@ -265,14 +274,15 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     }
 
     /// Like [#read(Read, Consumer)], for a caller that shows only what the client may see.
-    void readUnchecked(Read read, Consumer<? super Outcome> callback) {
-        var consistency = session().consistency();
-        if (isLeaderless(consistency)) {
-            callback.accept(NO_LEADER);
-        } else {
-            session().startRead(
-                    () -> session().server().store().read(read, consistency, timeout(), callback));
-        }
+    public void readUnchecked(Read read, Consumer<? super Outcome> callback) {
+        connection.store().read(read, timeout(), callback);
+    }
+
+    /// Answers the request if it is forbidden.
+    private boolean isAllowed(Refusal.@Nullable Forbidden why) {
+        var denied = denied(why);
+        if (denied != null) accept(denied);
+        return denied == null;
     }
 
     private @Nullable Outcome denied(Refusal.@Nullable Forbidden why) {
@@ -280,10 +290,6 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return new Outcome.Refused(command == null
                 ? why
                 : new Refusal.Forbidden(command.permissions().describe(why).text()));
-    }
-
-    private boolean isLeaderless(Consistency consistency) {
-        return consistency instanceof Consistency.Linearizable && connection.isLeaderless();
     }
 
     /// Sets the format of a result that the command itself passes to [#accept].
@@ -307,41 +313,18 @@ public final class RespRequest implements ReadCaller, PatientCaller {
                 var begun = connection.pops().begin(this, command);
                 if (begun != null) write(begun, plan.format());
             }
-            case Read.GetMany(var keys) -> readAll(0, keys, plan.format());
-            case Read.InDatabase(int database, Read.GetMany(var keys)) ->
-                readAll(database, keys, plan.format());
             case Read.Plain read -> read(read, plan.format());
         }
     }
 
     /// Replies when this node is as up to date as a read of this connection would be.
     public void answerWhenCaughtUp(Reply reply) {
-        readAll(0, List.of(), (_, out) -> reply.write(out));
-    }
-
-    private void readAll(int database, List<Bytes> keys, ReplyFormat format) {
-        this.format = format;
-        var denied = denied(session().access().checkEach(keys));
-        if (denied != null) {
-            accept(denied);
-            return;
-        }
-        var consistency = session().consistency();
-        if (isLeaderless(consistency)) {
-            accept(NO_LEADER);
-        } else if (database == 0) {
-            session().startRead(
-                    () -> session().server().store().readAll(keys, consistency, timeout(), this));
-        } else {
-            session().startRead(() -> session().server().store().readAll(
-                    new Read.InDatabase(database, new Read.GetMany(keys)), consistency, timeout(),
-                    this));
-        }
+        read(new Read.GetMany(List.of()), (_, out) -> reply.write(out));
     }
 
     /// See [ServedCommand.Trait#SCANS].
     public boolean scans() {
-        return command != null && command.is(ServedCommand.Trait.SCANS);
+        return is(ServedCommand.Trait.SCANS);
     }
 
     /// Returns why the client may not run this request; null if it may.
@@ -400,42 +383,47 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return connection.isEnding();
     }
 
-    @Override
-    public @Nullable Outcome refusal() {
-        return connection.memory().checkRead();
+    /// Counts a part of the result, and returns false instead if the clients hold too much.
+    public boolean tryAddToResult(long moreBytes) {
+        return connection.memory().tryAddToResult(this, moreBytes);
     }
 
-    @Override
-    public @Nullable Outcome refusal(long valueBytes) {
-        return connection.memory().checkResult(valueBytes);
+    public Outcome outOfMemory() {
+        return connection.memory().outOfMemory();
     }
 
-    @Override
-    public boolean reserve(long valueBytes, Runnable reserved) {
-        return connection.memory().reserveResult(this, valueBytes, reserved);
+    /// Asks for the memory of a large result. If this returns false, `onReserved` runs later.
+    public boolean reserve(long valueBytes, Runnable onReserved) {
+        return connection.memory().reserveResult(this, valueBytes, onReserved);
     }
 
-    /// A Redis client chooses no timeout, so its large read waits for its turn.
-    @Override
-    public long patienceNanos() {
-        return writes || blocks
-                ? 0
-                : Duration.ofMillis(session().limits().timeoutMillisMax()).minus(timeout())
-                        .toNanos();
-    }
-
-    @Override
-    public RespConnection connection() {
+    RespConnection connection() {
         return connection;
     }
 
     @Override
     public void accept(Outcome ofStore) {
+        accept(ofStore, writes);
+    }
+
+    void acceptOfWrite(Outcome ofStore) {
+        writes = true;
+        accept(ofStore);
+    }
+
+    /// Answers with the usual error for this outcome.
+    void fail(Outcome failure) {
+        format = ReplyFormats.OK;
+        accept(failure);
+    }
+
+    /// @param isFinal whether the outcome must be kept even if the clients hold too much memory
+    void accept(Outcome ofStore, boolean isFinal) {
         requireUnanswered();
         var result = tracking == null ? ofStore : tracking.withoutProbe(ofStore);
         if (writes && format != ReplyFormats.VALUE) result = withoutValue(result);
         var memory = connection.memory();
-        outcome = writes ? memory.keepWrite(this, result) : memory.keepRead(this, result);
+        outcome = isFinal ? memory.keepWrite(this, result) : memory.keepRead(this, result);
         if (outcome instanceof Outcome.Applied(var found, var _))
             session().server().counters().countLookups(found);
         onAnswered();
@@ -448,7 +436,7 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     private void onAnswered() {
         state = State.ANSWERED;
         if (blocks) connection.onWaitEnded(this);
-        if (tracking != null) tracking.onAnswered();
+        renewTracking();
         connection.activate();
     }
 
@@ -472,32 +460,49 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return blocks;
     }
 
-    /// Whether the request runs together with reads. For a script, the answer can change until it
-    /// has started.
+    /// For a script, the answer can change while the request waits.
     public boolean onlyReads() {
-        if (!(action instanceof Action.RunsScript(var starter)))
-            return action instanceof Action.Reads;
-        return state == State.RECEIVED || state == State.QUEUED
-                ? starter.onlyReads(session(), arguments)
-                : startedAsRead;
-    }
-
-    /// Whether the request may turn out to be a write after it has started as a read.
-    boolean mayBecomeWrite() {
         return action instanceof Action.RunsScript(var starter)
-                && starter.mayBecomeWrite(session());
+                ? !writes && starter.onlyReads(session(), arguments)
+                : action instanceof Action.Reads;
     }
 
-    /// Whether the request runs together with writes.
+    /// Whether the request is a write, or a script that may write.
     boolean runsAsWrite() {
         return action instanceof Action.Writes
-                || action instanceof Action.RunsScript && !onlyReads()
-                || command != null && command.is(ServedCommand.Trait.RUNS_AS_WRITE);
+                || (action instanceof Action.RunsScript && !onlyReads())
+                || (action instanceof Action.Exclusive && is(ServedCommand.Trait.PIPELINED));
+    }
+
+    boolean is(ServedCommand.Trait trait) {
+        return command != null && command.is(trait);
+    }
+
+    /// Whether an open transaction queues the request.
+    boolean joinsTransaction() {
+        return session().multi().isOpen() && !isExec && !is(ServedCommand.Trait.NEVER_QUEUED);
+    }
+
+    /// Whether this is `PUBLISH` or `SPUBLISH`.
+    public boolean publishes() {
+        return action instanceof Action.Immediate(Action.Publisher _);
+    }
+
+    void setEarlyReply(byte[] encoded) {
+        earlyReply = encoded;
+    }
+
+    byte @Nullable [] earlyReply() {
+        return earlyReply;
+    }
+
+    int database() {
+        return database;
     }
 
     void onStarting() {
-        startedAsRead = onlyReads();
-        mute = session().isMute();
+        database = session().database();
+        mute = session().replies().isMute();
         state = State.RUNNING;
     }
 
@@ -531,6 +536,11 @@ public final class RespRequest implements ReadCaller, PatientCaller {
     /// Returns the memory of the arguments, in bytes.
     int bytes() {
         return bytes;
+    }
+
+    /// Lets an `EXEC` count the commands of its transaction.
+    void addBytes(int more) {
+        bytes += more;
     }
 
     int keyCount() {
@@ -576,11 +586,6 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         return outcome;
     }
 
-    static boolean isNoLeader(@Nullable Outcome outcome) {
-        return outcome instanceof Outcome.Overloaded(var cause, var _)
-                && cause == Outcome.Busy.NO_LEADER;
-    }
-
     boolean isAnswered() {
         return state == State.ANSWERED;
     }
@@ -600,11 +605,14 @@ public final class RespRequest implements ReadCaller, PatientCaller {
         if (format == null || result == null) throw new IllegalStateException("not answered");
         switch (result) {
             case Outcome.Applied(var value, var at) -> {
-                session().onSeen(at, writes);
+                session().reads().onSeen(at, writes);
+                // A replica answers before it applies the write, and publishes its events.
+                if (writes && session().server().keyspaceEvents().areEnabled())
+                    session().server().node().messages().publishAfterLog();
                 format.applied(value, out);
             }
             case Outcome.Refused(Refusal.ConditionFailed(var current, var at)) -> {
-                session().onSeen(at, false);
+                session().reads().onSeen(at, false);
                 format.conditionFailed(current, out);
             }
             // Redis clients always wait for a majority.

@@ -36,8 +36,10 @@ public record ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcom
         NOT_IN_TRANSACTION,
         /// It lists keys. A transaction with it runs as a script.
         SCANS,
-        /// Its [Action.Exclusive] task passes one write to the store at once, so it can run beside other writes.
-        RUNS_AS_WRITE
+        /// It may start while earlier requests run, as reads and writes do. An [Action.Immediate]
+        /// must change nothing on which their replies depend, and an [Action.Exclusive] must pass
+        /// one write to the store at once.
+        PIPELINED
     }
 
     public String name() {

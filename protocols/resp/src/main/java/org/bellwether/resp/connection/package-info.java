@@ -1,5 +1,5 @@
-/// The connections of Redis clients: which requests run at the same time, the state of each client, and the form of the
-/// table of commands.
+/// Takes the requests of a Redis client from its socket to the store, and their replies back. Start
+/// reading at [RespConnection].
 @NullMarked
 package org.bellwether.resp.connection;
 

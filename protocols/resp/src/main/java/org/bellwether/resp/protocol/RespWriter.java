@@ -70,7 +70,17 @@ public final class RespWriter extends ReplyWriter {
     public ByteBuf take() {
         var written = buffer;
         buffer = null;
-        return written;
+        if (written == null || written.isReadable()) return written;
+        written.release();
+        return null;
+    }
+
+    /// Removes and returns the last bytes, so that [#pendingBytes] is `bytes` again.
+    public byte[] takeAfter(int bytes) {
+        var taken = new byte[pendingBytes() - bytes];
+        if (buffer != null) buffer.getBytes(buffer.readerIndex() + bytes, taken);
+        truncate(bytes);
+        return taken;
     }
 
     /// Removes the last bytes, so that [#pendingBytes] is `bytes` again.
@@ -127,7 +137,8 @@ public final class RespWriter extends ReplyWriter {
         errorListener = listener;
     }
 
-    private void append(byte[] bytes) {
+    /// Writes bytes whose errors are counted already.
+    public void append(byte[] bytes) {
         if (bytes.length > COPIED_BYTES_MAX && isLarge(bytes.length)) {
             extend(INITIAL_BYTES, bytes);
         } else {

@@ -22,6 +22,7 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
     private final ChangeFeed feed;
     private final Channels channels;
     private String flags = "";
+    private boolean enabled;
 
     public KeyspaceEvents(ChangeFeed feed, Channels channels) {
         this.feed = feed;
@@ -32,12 +33,17 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
     public void setFlags(String canonical) {
         flags = canonical;
         // Events need a kind of channel and a class of events.
-        boolean enabled = (has('K') || has('E')) && flags.chars()
+        enabled = (has('K') || has('E')) && flags.chars()
                 .anyMatch(each -> (ALL + Setting.EVENT_CLASSES + "n").indexOf(each) >= 0);
         if (enabled)
             feed.follow(this);
         else
             feed.unfollow(this);
+    }
+
+    /// Whether writes may publish events.
+    public boolean areEnabled() {
+        return enabled;
     }
 
     private boolean has(char flag) {

@@ -21,7 +21,7 @@ import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.PoppingScript;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.Session;
-import org.bellwether.resp.connection.WatchedKey;
+import org.bellwether.resp.session.WatchedKey;
 import org.jspecify.annotations.Nullable;
 
 /// A script on the node that its client has asked. The commands of an `EXEC` with scripts count as
@@ -32,8 +32,6 @@ public final class ClientScript implements PoppingScript {
             + " the script may have run";
     private static final String NO_SCRIPT = " (a transaction runs as a script if it has an option"
             + " such as WITHSCORE; send that command by itself)";
-
-    private static final List<String> PUBLISHING = List.of("publish", "spublish");
 
     private final Session session;
     private final KeyValueStore store;
@@ -68,18 +66,13 @@ public final class ClientScript implements PoppingScript {
             hasScript = true;
         } else if (action instanceof Action.Reads || action instanceof Action.Writes
                 || request.scans()
-                || Capability.LOGGED_MESSAGES.isIn(store) && publishes(arguments)) {
+                || Capability.LOGGED_MESSAGES.isIn(store) && request.publishes()) {
             calls.add(new ScriptInput.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {
             if (request.name().equals(ScriptCommands.LOAD)) rememberText(arguments.bytes(2));
             return false;
         }
         return true;
-    }
-
-    /// Whether this is `PUBLISH` or `SPUBLISH`.
-    public static boolean publishes(Arguments arguments) {
-        return PUBLISHING.stream().anyMatch(name -> arguments.is(0, name));
     }
 
     private void rememberText(Bytes text) {
@@ -109,7 +102,7 @@ public final class ClientScript implements PoppingScript {
         var options = new ScriptInput.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
                 session.tracking().isTrackingReads(), runsAsWrite);
-        var user = session.server().security().nameOf(session.login());
+        var user = session.server().security().nameOf(session.auth().login());
         var code = new ScriptInput(options, user, watches, calls,
                 id == null ? null : Bytes.wrap(id.encode())).encode();
         calls.replaceAll(call -> new ScriptInput.Call(call.database(), call.arguments().head(2),
@@ -132,6 +125,11 @@ public final class ClientScript implements PoppingScript {
     /// @return true if each command has a reply; otherwise this has written one reply for all of them
     public boolean accept(Result result, ReplyWriter out) {
         return accept(decode(result), out);
+    }
+
+    /// Takes the result of a script with one command, and writes its reply.
+    public void writeOnlyReply(Result result, ReplyWriter out) {
+        if (accept(result, out)) writeNextReply(out);
     }
 
     private boolean accept(ScriptOutput output, ReplyWriter out) {

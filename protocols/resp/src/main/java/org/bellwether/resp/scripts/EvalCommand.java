@@ -3,10 +3,8 @@ package org.bellwether.resp.scripts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.Capability;
@@ -44,12 +42,6 @@ record EvalCommand(NodeScripts scripts, Source source,
         return flags != null && flags.contains(ScriptFlag.NO_WRITES);
     }
 
-    @Override
-    public boolean mayBecomeWrite(Session session) {
-        return source == Source.FUNCTION && !isReadOnly
-                || Capability.SCRIPTS_AS_WRITES.isIn(session.server().store());
-    }
-
     private @Nullable Set<ScriptFlag> flags(KeyValueStore store, Arguments arguments) {
         return switch (source) {
             case TEXT -> {
@@ -82,24 +74,13 @@ record EvalCommand(NodeScripts scripts, Source source,
             request.writeScript(script, format);
             return;
         }
-        var code = script.encode(null);
-        if (mayBecomeWrite(request.session())) {
-            request.setFormat(format);
-            request.read(new Read.Program(code), (Outcome read) -> {
-                if (mustRepeatAsWrite(request, read))
-                    request.repeatAsWrite(new Command.Program(code), format);
-                else
-                    request.accept(read);
-            });
-        } else {
-            request.read(new Read.Program(code), format);
-        }
+        request.readScript(script.encode(null), format, read -> mustRepeatAsWrite(request, read));
     }
 
     private record ScriptReply(RespRequest request, ClientScript script) implements ReplyFormat {
         @Override
         public void applied(Result result, ReplyWriter out) {
-            if (script.accept(result, out)) script.writeNextReply(out);
+            script.writeOnlyReply(result, out);
         }
 
         /// A script that the store has stopped reports no time.
@@ -114,8 +95,8 @@ record EvalCommand(NodeScripts scripts, Source source,
         }
     }
 
-    /// Called when a read has run. It has waited until this node was up to date, so the function may be newer than the one whose
-    /// flags made it a read. Later calls of the connection follow it, because they must see its writes.
+    /// Called when a read has run. It has waited until this node was up to date, so the function may
+    /// be newer than the one whose flags made it a read.
     ///
     /// A read has the small limits of the event loop, and cannot list keys. The leader runs it
     /// again with the limits of a write, and it stays unable to write there.
@@ -123,8 +104,7 @@ record EvalCommand(NodeScripts scripts, Source source,
         if (ClientScript.wasStopped(read)
                 && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
             return true;
-        return read instanceof Outcome.Applied && (request.followsRepeatedRead()
-                || !onlyReads(request.session(), request.arguments()));
+        return read instanceof Outcome.Applied && !request.onlyReads();
     }
 
     /// @throws CommandError if the arguments are invalid

@@ -12,7 +12,7 @@ import org.bellwether.lua.value.LuaTable;
 import org.bellwether.lua.value.LuaValues;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.config.RespConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

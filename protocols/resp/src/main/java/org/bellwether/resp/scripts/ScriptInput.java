@@ -7,7 +7,7 @@ import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ItemFields;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.resp.connection.WatchedKey;
+import org.bellwether.resp.session.WatchedKey;
 import org.jspecify.annotations.Nullable;
 
 /// Commands of one client that run as one script, with all that another node needs to run them.

@@ -24,12 +24,12 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.Cursors;
 import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.ScriptContext;
 import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.WatchedKey;
 import org.bellwether.resp.permissions.Denial;
+import org.bellwether.resp.session.Cursors;
+import org.bellwether.resp.session.WatchedKey;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a script. It performs Redis commands on the [Draft], through the same rows of the

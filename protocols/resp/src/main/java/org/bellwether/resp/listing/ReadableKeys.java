@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.listing;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.config;
 
 import java.net.InetAddress;
 import java.util.List;

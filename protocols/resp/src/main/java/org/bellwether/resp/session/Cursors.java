@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -51,7 +51,7 @@ public final class Cursors {
 
     /// The key of the cursor that was created last; null if there is none.
     @Nullable
-    Bytes latest() {
+    public Bytes latest() {
         return latest;
     }
 

@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import org.bellwether.api.Read;
 import org.bellwether.api.Watch;

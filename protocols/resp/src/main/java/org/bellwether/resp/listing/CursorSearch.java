@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.listing;
 
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
@@ -7,6 +7,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.session.Cursors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the key of a cursor that another node has created, so that a `SCAN` goes on after a failover. It reads one page of
@@ -67,7 +69,7 @@ public final class CursorSearch implements Consumer<Outcome> {
         } else {
             var next = fromStart ? keys.getLast() : null;
             fromStart = true;
-            request.session().server().loop().execute(() -> readPage(next));
+            request.session().server().node().loop().execute(() -> readPage(next));
         }
     }
 }

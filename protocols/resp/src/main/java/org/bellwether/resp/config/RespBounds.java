@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.config;
 
 import java.time.Duration;
 import org.bellwether.api.Limits;
@@ -22,6 +22,8 @@ import org.bellwether.memory.MemoryBudget;
 public record RespBounds(int connectionsMax, int pipelineMax, int pipelineBytes, int startedBytes,
         int readsMax, int unsentBytesMax, long heldBytesMax, long trackedBytesMax,
         Duration silence, Duration linger, Duration authTimeout) {
+    /// A key in a list takes this much memory beside its bytes.
+    public static final int KEY_BYTES = 48;
 
     /// Returns limits that follow the size of the heap. With a small one, each connection holds less, so that the others have
     /// their share.
@@ -39,7 +41,7 @@ public record RespBounds(int connectionsMax, int pipelineMax, int pipelineBytes,
 
     /// Returns how many unsent bytes a subscriber may have. All messages of a script arrive at once,
     /// so a small heap does not lower this as it lowers [#unsentBytesMax].
-    long unsentMessageBytesMax() {
+    public long unsentMessageBytesMax() {
         return Math.max(2L * unsentBytesMax,
                 Math.min(2L * Limits.RESP_UNSENT_BYTES_MAX, heldBytesMax / 2));
     }

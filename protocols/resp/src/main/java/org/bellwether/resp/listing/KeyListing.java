@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.listing;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +16,8 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.config.RespBounds;
+import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -118,7 +120,7 @@ public final class KeyListing implements Consumer<Outcome> {
             finish(new Outcome.Refused(new Refusal.OverLimit("reply", bytes,
                     Limits.RESP_REPLY_BYTES_MAX, "bytes of memory")));
         } else if (!reserve()) {
-            finish(request.connection().memory().outOfMemory());
+            finish(request.outOfMemory());
         } else if (keys.size() < Limits.SCAN_KEYS_MAX || count == countMax
                 || !request.isWanted()) {
             finish(new Outcome.Applied(
@@ -132,7 +134,7 @@ public final class KeyListing implements Consumer<Outcome> {
     private boolean reserve() {
         long more = Math.max(0, bytes - reservedBytes);
         reservedBytes += more;
-        return request.connection().memory().tryAddToResult(request, more);
+        return request.tryAddToResult(more);
     }
 
     private void finish(Outcome outcome) {
@@ -144,7 +146,7 @@ public final class KeyListing implements Consumer<Outcome> {
         count++;
         if (countsOnly) return;
         page.bulkString(key);
-        bytes += key.length() + RequestMemory.KEY_BYTES;
+        bytes += key.length() + RespBounds.KEY_BYTES;
     }
 
     private void writePages(Result pages, ReplyWriter out) {

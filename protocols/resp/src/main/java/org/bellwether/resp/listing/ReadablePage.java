@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.listing;
 
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
@@ -6,6 +6,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.frontend.security.Permission;
+import org.bellwether.resp.connection.RespRequest;
 
 /// Reads one page of the selected database as if the store had only those that the client may read. Each prefix of the user is read by itself,
 /// so neither the page nor its cursor depends on other keys.

@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.protocol;
 
 import java.util.Collections;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import java.util.List;
 import org.bellwether.redis.toolkit.Arguments;
@@ -7,7 +7,7 @@ import org.bellwether.redis.toolkit.Arguments;
 ///
 /// A worker of Celery exits at any error reply, but connects again after a closed connection. So its connections are closed
 /// in place of the errors of an overload or a lost majority. To a client, a closed connection means the same as `UNKNOWN`.
-final class CeleryDetector {
+public final class CeleryDetector {
     /// Enough for the login, the choice of a database, and the first transaction.
     private static final int REQUESTS_MAX = 16;
     private static final int KEYS_MAX = 2;
@@ -19,7 +19,7 @@ final class CeleryDetector {
     private int requests;
     private boolean isCelery;
 
-    void onRequest(Arguments arguments) {
+    public void onRequest(Arguments arguments) {
         if (requests == REQUESTS_MAX) return;
         requests++;
         for (int at = 1; at <= KEYS_MAX && at < arguments.count(); at++) {
@@ -28,7 +28,7 @@ final class CeleryDetector {
         }
     }
 
-    boolean isCelery() {
+    public boolean isCelery() {
         return isCelery;
     }
 }

@@ -1,29 +1,28 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.protocol;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.resp.protocol.RespWriter;
 
 /// Keeps pushed messages between the replies of a connection, never inside one. A message that arrives while a reply is
 /// written comes before it if the reply is still empty, otherwise after it.
-final class MessageOrder {
+public final class MessageOrder {
     private static final int BETWEEN_REPLIES = -1;
 
     private final RespWriter out;
     private int replyStart = BETWEEN_REPLIES;
     private final List<Consumer<RespWriter>> delayed = new ArrayList<>();
 
-    MessageOrder(RespWriter out) {
+    public MessageOrder(RespWriter out) {
         this.out = out;
     }
 
-    void beginReply() {
+    public void beginReply() {
         replyStart = out.pendingBytes();
     }
 
     /// @param mute whether the client has switched this reply off
-    void endReply(boolean mute) {
+    public void endReply(boolean mute) {
         if (mute) out.truncate(replyStart);
         replyStart = BETWEEN_REPLIES;
         if (delayed.isEmpty()) return;
@@ -32,7 +31,7 @@ final class MessageOrder {
         delayed.clear();
     }
 
-    void push(Consumer<RespWriter> message) {
+    public void push(Consumer<RespWriter> message) {
         if (replyStart == BETWEEN_REPLIES) {
             message.accept(out);
         } else if (isReplyEmpty()) {
@@ -43,7 +42,7 @@ final class MessageOrder {
     }
 
     /// Writes a part of the current reply that is sent even if the client has switched replies off.
-    void writeAlways(Consumer<RespWriter> part) {
+    public void writeAlways(Consumer<RespWriter> part) {
         boolean first = isReplyEmpty();
         part.accept(out);
         // A suppressed reply is truncated to its start, so the start moves behind this part.

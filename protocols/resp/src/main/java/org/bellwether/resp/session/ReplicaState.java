@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import org.bellwether.archive.exporting.Export;
 import org.bellwether.redis.dump.RdbFormat;

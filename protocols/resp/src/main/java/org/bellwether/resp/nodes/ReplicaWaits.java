@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.nodes;
 
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class ReplicaWaits {
         boolean tryAnswer(ClusterView cluster);
     }
 
-    ReplicaWaits(EventLoop loop, KeyValueStore store) {
+    public ReplicaWaits(EventLoop loop, KeyValueStore store) {
         this.loop = loop;
         this.store = store;
     }
@@ -46,7 +46,7 @@ public final class ReplicaWaits {
     }
 
     /// Checks at the end of this turn.
-    void checkSoon() {
+    public void checkSoon() {
         if (isCheckDue || waiting.isEmpty()) return;
         isCheckDue = true;
         loop.execute(this::check);

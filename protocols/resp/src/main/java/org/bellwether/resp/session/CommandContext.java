@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import java.util.concurrent.ThreadLocalRandom;
 import org.bellwether.api.Bytes;

@@ -1,0 +1,130 @@
+package org.bellwether.resp.connection;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Sequence;
+import org.bellwether.frontend.Capability;
+import org.bellwether.frontend.connections.ClientQuota;
+import org.bellwether.frontend.connections.ClientWrites;
+import org.bellwether.request.OrderedRequest;
+import org.bellwether.request.RequestOrder;
+import org.jspecify.annotations.Nullable;
+
+/// The store as one connection uses it: in the order that [RequestOrder] decides, with the client's
+/// consistency, and under back-pressure.
+final class ConnectionStore implements RequestOrder.Host {
+    private static final Outcome NO_LEADER = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
+            "there is no leader, and an earlier request of this connection has waited for one");
+
+    private final RespPortState server;
+    private final RespConnection connection;
+    private final ClientWrites writes;
+    private final ClientQuota quota;
+    private final ReadWindow window;
+    private final RequestOrder order = new RequestOrder(this);
+    /// Whether a request waited for a leader until its timeout. The requests behind it then fail at
+    /// once, so that the timeouts do not add up.
+    private boolean foundNoLeader;
+
+    ConnectionStore(RespPortState server, RespConnection connection, ClientWrites writes,
+            ClientQuota quota) {
+        this.server = server;
+        this.connection = connection;
+        this.writes = writes;
+        this.quota = quota;
+        this.window = new ReadWindow(server.bounds(), server.memory());
+    }
+
+    RequestOrder order() {
+        return order;
+    }
+
+    ReadWindow window() {
+        return window;
+    }
+
+    void onReplied(StoreStep step) {
+        window.onReplied(step.windowKeys(), step.request.resultBytes);
+        order.onReplied();
+    }
+
+    @Override
+    public boolean hasRoomFor(OrderedRequest.Kind kind, boolean isFirst) {
+        if (writes.isHeld() || (!isFirst && quota.isFull(writes.expectedBytes()))) return false;
+        return kind != OrderedRequest.Kind.READ || (window.hasRoom() && !connection.isClogged());
+    }
+
+    /// Three rare features need each read to run on this node, between its neighbours. With
+    /// `NOLOOP`, a replica would end the tracking of a key when it applies the write before the
+    /// read. The leader knows nothing of `NO-TOUCH`. And a miss is found by a second look at the key.
+    @Override
+    public boolean allowsSequences() {
+        var session = connection.session();
+        return !session.tracking().sparesOwnWrites() && session.reads().touchKeys()
+                && !server.keyspaceEvents().reportsMisses() && !isLeaderless()
+                && server.has(Capability.SEQUENCES);
+    }
+
+    @Override
+    public void send(Sequence sequence, Consumer<Outcome> done) {
+        write(sequence, RespRequest.TIMEOUT, outcome -> {
+            noteOutcome(outcome);
+            done.accept(outcome);
+            connection.activate();
+        });
+    }
+
+    void write(Command command, Duration timeout, Consumer<Outcome> caller) {
+        if (isLeaderless())
+            caller.accept(NO_LEADER);
+        else
+            writes.write(command, Ack.QUORUM, timeout, caller);
+    }
+
+    void read(Read read, Duration timeout, Consumer<? super Outcome> caller) {
+        var reads = connection.session().reads();
+        var consistency = reads.next();
+        if (consistency instanceof Consistency.Linearizable && isLeaderless())
+            caller.accept(NO_LEADER);
+        else
+            reads.start(() -> read(read, consistency, timeout, caller));
+    }
+
+    /// A [ReadCaller] limits the values of an `MGET` itself, so it may name any number of keys.
+    private void read(Read read, Consistency consistency, Duration timeout,
+            Consumer<? super Outcome> caller) {
+        var store = server.store();
+        if (read instanceof Read.GetMany(var keys) && caller instanceof ReadCaller limited)
+            store.readAll(keys, consistency, timeout, limited);
+        else if (read instanceof Read.InDatabase it && it.read() instanceof Read.GetMany
+                && caller instanceof ReadCaller limited)
+            store.readAll(it, consistency, timeout, limited);
+        else
+            store.read(read, consistency, timeout, caller);
+    }
+
+    // A missing leader.
+
+    void noteOutcome(@Nullable Outcome outcome) {
+        foundNoLeader |= outcome instanceof Outcome.Overloaded(var cause, var _)
+                && cause == Outcome.Busy.NO_LEADER;
+    }
+
+    /// Lets the next request wait for a leader again.
+    void onIdle() {
+        foundNoLeader = false;
+    }
+
+    private boolean isLeaderless() {
+        // After the next loss of the leader, a request waits again, even if the connection was never
+        // idle.
+        if (foundNoLeader && server.store().node().leaderServes()) foundNoLeader = false;
+        return foundNoLeader;
+    }
+}

@@ -1,0 +1,58 @@
+package org.bellwether.resp.connection;
+
+import java.time.Duration;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
+import org.bellwether.api.Read;
+import org.bellwether.api.StoreRequest;
+
+/// A read of keys.
+final class ReadStep extends StoreStep implements PatientCaller {
+    private final Read.Plain read;
+    private boolean runsByItself;
+
+    ReadStep(RespRequest request, Read.Plain read) {
+        super(request);
+        this.read = read;
+    }
+
+    @Override
+    public Kind kind() {
+        return Kind.READ;
+    }
+
+    @Override
+    public boolean isLocal() {
+        return !request.session().reads().areLinearizable();
+    }
+
+    @Override
+    StoreRequest inSequence() {
+        return read;
+    }
+
+    @Override
+    void run() {
+        runsByItself = true;
+        request.renewTracking();
+        connection().store().window().onStarted(windowKeys());
+        connection().store().read(read, request.timeout(), this);
+    }
+
+    @Override
+    int windowKeys() {
+        return runsByItself ? request.keyCount() : 0;
+    }
+
+    /// A Redis client chooses no timeout, so its large read waits for its turn.
+    @Override
+    public long patienceNanos() {
+        return Duration.ofMillis(request.session().limits().timeoutMillisMax())
+                .minus(request.timeout()).toNanos();
+    }
+
+    @Override
+    public void accept(Outcome outcome) {
+        request.accept(outcome, !runsByItself);
+    }
+}

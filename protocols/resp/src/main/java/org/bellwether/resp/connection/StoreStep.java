@@ -1,0 +1,81 @@
+package org.bellwether.resp.connection;
+
+import org.bellwether.api.Outcome;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Sequence;
+import org.bellwether.api.StoreRequest;
+import org.bellwether.request.OrderedRequest;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a request that goes to the store, in its place in the `RequestOrder`. It is itself
+/// the callback of the store, which asks it for the memory of a result.
+abstract sealed class StoreStep implements OrderedRequest, ReadCaller
+        permits ReadStep, WriteStep, ReadingScriptStep, MessageStep {
+    final RespRequest request;
+
+    StoreStep(RespRequest request) {
+        this.request = request;
+    }
+
+    /// Runs the step by itself.
+    abstract void run();
+
+    /// Returns the step as a sequence contains it.
+    abstract StoreRequest inSequence();
+
+    @Override
+    public final void start() {
+        request.setStarted(request.session().server().turnNanos());
+        try {
+            run();
+        } catch (RuntimeException bug) {
+            // The connection closes, and no answer will release this.
+            connection().memory().releaseReservation(request);
+            throw bug;
+        }
+    }
+
+    @Override
+    public final StoreRequest joinSequence() {
+        request.setStarted(request.session().server().turnNanos());
+        return inSequence();
+    }
+
+    @Override
+    public long sequenceBytes() {
+        var step = inSequence();
+        return Sequence.mayContain(step)
+                ? Math.max(request.bytes(), step.bytes())
+                : Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean mayPublish() {
+        return false;
+    }
+
+    /// Returns the number of keys that the step has in the [ReadWindow].
+    int windowKeys() {
+        return 0;
+    }
+
+    @Override
+    public final @Nullable Outcome refusal() {
+        return connection().memory().checkRead();
+    }
+
+    @Override
+    public final @Nullable Outcome refusal(long valueBytes) {
+        return connection().memory().checkResult(valueBytes);
+    }
+
+    @Override
+    public final boolean reserve(long valueBytes, Runnable reserved) {
+        return request.reserve(valueBytes, reserved);
+    }
+
+    @Override
+    public final RespConnection connection() {
+        return request.connection();
+    }
+}

@@ -1,0 +1,62 @@
+package org.bellwether.resp.connection;
+
+import java.time.Duration;
+import java.util.Objects;
+import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.request.RequestDescription;
+import org.jspecify.annotations.Nullable;
+
+/// A write, a transaction or a script.
+final class WriteStep extends StoreStep {
+    private final Duration timeout;
+    private final Kind kind;
+    /// Null once the store has it, which may keep a smaller form.
+    private @Nullable Command command;
+
+    WriteStep(RespRequest request, Command command, Duration timeout) {
+        super(request);
+        this.command = command;
+        this.timeout = timeout;
+        // Without sequences, each such write would take a commit of its own. The store then refuses
+        // the rare one that needs a second trip while others follow it.
+        this.kind = RequestDescription.returnedValuesMax(command) > 0
+                && request.connection().store().allowsSequences() ? Kind.EXCLUSIVE : Kind.WRITE;
+    }
+
+    @Override
+    public Kind kind() {
+        return kind;
+    }
+
+    @Override
+    public boolean isLocal() {
+        return false;
+    }
+
+    @Override
+    public boolean mayPublish() {
+        return command instanceof Command.Program
+                || request.session().server().keyspaceEvents().areEnabled();
+    }
+
+    @Override
+    Command inSequence() {
+        return Objects.requireNonNull(command, "the write has started");
+    }
+
+    @Override
+    void run() {
+        var sent = request.session().tracking().sparesOwnWrites()
+                ? request.tracking().withProbe(inSequence())
+                : inSequence();
+        command = null;
+        request.renewTracking();
+        connection().store().write(sent, timeout, this);
+    }
+
+    @Override
+    public void accept(Outcome outcome) {
+        request.acceptOfWrite(outcome);
+    }
+}
