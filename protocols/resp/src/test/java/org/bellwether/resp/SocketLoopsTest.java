@@ -49,6 +49,22 @@ class SocketLoopsTest {
         }
     }
 
+    /// As `nc -N` does.
+    @ParameterizedTest
+    @EnumSource(EventLoops.Kind.class)
+    void clientThatClosesItsSendingSideGetsAllReplies(EventLoops.Kind kind) throws Exception {
+        assumeTrue(kind.isAvailable(), "this machine has no " + kind);
+        int commands = 3_000;
+        try (var node = FakeNode.withSocketLoops(kind);
+                var socket = new Socket(node.address.host(), node.address.port())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write("SET key value\r\n".repeat(commands).getBytes(UTF_8));
+            socket.shutdownOutput();
+            var replies = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            assertEquals(commands, replies.lines().filter("+OK"::equals).count());
+        }
+    }
+
     @Test
     void getIsAnsweredByTheSocketsLoop_unlessItNeedsMoreThanAValue(@TempDir Path dir)
             throws Exception {

@@ -10,7 +10,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -72,7 +71,7 @@ public final class EventLoops implements AutoCloseable {
         private IoHandlerFactory ioHandlers() {
             return switch (this) {
                 case IO_URING -> DrainingUringHandler::of;
-                case EPOLL -> EpollIoHandler.newFactory();
+                case EPOLL -> ResumableEpollHandler::new;
                 case NIO -> NioIoHandler.newFactory();
             };
         }
