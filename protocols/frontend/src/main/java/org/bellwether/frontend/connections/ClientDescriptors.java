@@ -48,7 +48,7 @@ public final class ClientDescriptors {
         return (int) Math.min(Integer.MAX_VALUE, processMax - own(processMax));
     }
 
-    /// Returns how many sockets a port may accept before it counts or refuses them. Until then,
+    /// Returns how many sockets a port may accept before it counts or closes them. Until then,
     /// they may use the node's own descriptors.
     int uncountedMax() {
         return (int) own(processMax) / 8;

@@ -2,6 +2,7 @@ package org.bellwether.frontend.connections;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class ClientPort<C extends ClientConnection> {
     private final String clients;
     private final int connectionsMax;
     private ClientDescriptors descriptors = new ClientDescriptors(Integer.MAX_VALUE);
+    private final UncountedSockets uncounted = new UncountedSockets();
     private BooleanSupplier requiresLogin = () -> false;
     private final Set<C> connections = new LinkedHashSet<>();
     private final ClientMemory memory;
@@ -69,6 +71,7 @@ public final class ClientPort<C extends ClientConnection> {
     /// @return the address with the real port, if port 0 was given
     /// @throws IOException if the port cannot be opened; the message names it
     public Address bind(Address address, ServerBootstrap bootstrap) throws IOException {
+        limitUncountedSockets(bootstrap);
         // Netty's default for the queue of new connections is the most that the system allows. After a
         // failover, all clients connect at once, and one that finds the queue full waits for a second.
         var bound = bootstrap.option(ChannelOption.SO_REUSEADDR, true)
@@ -86,6 +89,20 @@ public final class ClientPort<C extends ClientConnection> {
                 ((InetSocketAddress) bound.channel().localAddress()).getPort());
     }
 
+    /// A loop that serves what it accepts counts or refuses each socket at once. A thread that only
+    /// accepts can get ahead of the other loops.
+    private void limitUncountedSockets(ServerBootstrap bootstrap) {
+        var config = bootstrap.config();
+        if (config.group().equals(config.childGroup())) return;
+        var pacer = config.handler();
+        bootstrap.handler(new ChannelInitializer<Channel>() {
+            @Override
+            protected void initChannel(Channel socket) {
+                socket.pipeline().addLast(uncounted.newLimiter(descriptors.uncountedMax()), pacer);
+            }
+        });
+    }
+
     /// Tells the port whether clients must log in. Called before [#bind].
     public void requireLoginIf(BooleanSupplier isRequired) {
         requiresLogin = isRequired;
@@ -97,10 +114,12 @@ public final class ClientPort<C extends ClientConnection> {
         if (isFull()) {
             refused++;
             unloggedRefusals++;
+            abortIfLingering(connection.channel());
             return false;
         }
         accepted++;
         descriptors.take();
+        uncounted.remove(connection.channel());
         return connections.add(connection);
     }
 
@@ -121,8 +140,19 @@ public final class ClientPort<C extends ClientConnection> {
                 .orElse(List.of());
         for (var stranger : most.subList(0, (most.size() + 1) / 2)) {
             remove(stranger);
+            uncounted.add(stranger.channel());
             abort(stranger.channel());
         }
+    }
+
+    /// The error for a refused client may wait for a TLS handshake, while its socket keeps other
+    /// clients from being accepted. The timeout starts after the caller has written that error.
+    private static void abortIfLingering(Channel channel) {
+        ClientSocket.of(channel).schedule(Duration.ZERO, () -> {
+            if (!channel.isOpen()) return;
+            var _ = channel.eventLoop().schedule(() -> abort(channel),
+                    GracefulClose.QUIET.toNanos(), TimeUnit.NANOSECONDS);
+        });
     }
 
     /// Closes the socket without waiting for TLS, by skipping all handlers.
