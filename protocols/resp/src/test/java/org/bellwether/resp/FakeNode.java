@@ -108,6 +108,16 @@ public final class FakeNode implements AutoCloseable {
                 new Setup(RespConfig.DEFAULT, BOUNDS, 2), EventLoops.open("resp-test", 1, kind));
     }
 
+    /// Returns a node that asks its store once for each `GET`. Socket loops confirm them in batches.
+    static FakeNode withoutSocketLoops() throws Exception {
+        return withoutSocketLoops(RespConfig.DEFAULT, BOUNDS);
+    }
+
+    static FakeNode withoutSocketLoops(RespConfig config, RespBounds bounds) throws Exception {
+        return new FakeNode(new FakeStore(Limits.DEFAULT), LOOPBACK, new Setup(config, bounds, 0),
+                EventLoops.open("resp-test", 1));
+    }
+
     private FakeNode(FakeStore store, Address listen, Setup setup, EventLoops loops)
             throws Exception {
         this.store = store;

@@ -33,7 +33,7 @@ class PipelineTest {
 
     @Test
     void repliesKeepTheOrderOfTheRequests() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
             client.line("MSET a 1 b 2 c 3");
             assertEquals("+OK", client.read());
             node.hold();
@@ -64,7 +64,7 @@ class PipelineTest {
 
     @Test
     void localReadSeesEverythingThatTheClientHasSeen() throws Exception {
-        try (var node = new FakeNode(new RespConfig(Consistency.LOCAL, null, false),
+        try (var node = FakeNode.withoutSocketLoops(new RespConfig(Consistency.LOCAL, null, false),
                 FakeNode.BOUNDS);
                 var client = node.connect()) {
             client.say("SET a 1");
@@ -147,7 +147,7 @@ class PipelineTest {
     /// Single reads are not announced. Neither are linearizable reads, which first wait for a majority.
     @Test
     void storeLearnsOfTheKeysOfALocalPipeline() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
             client.raw("GET x\r\nGET y\r\nGET z\r\n");
             for (int i = 0; i < 3; i++)
                 client.read();
@@ -189,7 +189,7 @@ class PipelineTest {
 
     @Test
     void portCanHaveLeaseReads() throws Exception {
-        try (var node = new FakeNode(new RespConfig(Consistency.LEASE, null, false),
+        try (var node = FakeNode.withoutSocketLoops(new RespConfig(Consistency.LEASE, null, false),
                 FakeNode.BOUNDS);
                 var client = node.connect()) {
             client.say("GET a");
@@ -203,7 +203,9 @@ class PipelineTest {
     /// `CLIENT READS` overrides the default of the port and `READONLY`.
     @Test
     void clientChoosesTheConsistencyOfItsReads() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect(); var other = node.connect()) {
+        try (var node = FakeNode.withoutSocketLoops();
+                var client = node.connect();
+                var other = node.connect()) {
             assertEquals("linearizable", client.say("CLIENT READS"));
             assertEquals("+OK", client.say("CLIENT READS LEASE"));
             client.say("GET a");
@@ -231,7 +233,7 @@ class PipelineTest {
 
     @Test
     void readonlyMakesReadsLocal_untilReadwrite() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
             client.say("GET a");
             assertEquals("+OK", client.say("READONLY"));
             client.say("GET a");

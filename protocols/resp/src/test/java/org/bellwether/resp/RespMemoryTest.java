@@ -116,7 +116,7 @@ class RespMemoryTest {
     /// They are held until the first request is answered.
     @Test
     void resultsBehindAnUnansweredRequestAreLimited() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
             client.send("SET", "k", "v".repeat(1 << 20)).read();
             node.hold();
             client.line("GET first");
@@ -160,7 +160,7 @@ class RespMemoryTest {
     @Test
     void waitingReadIsNotRunWhenMemoryIsFull() throws Exception {
         int most = 4 << 20;
-        try (var node = new FakeNode(RespConfig.DEFAULT, withHeld(most));
+        try (var node = FakeNode.withoutSocketLoops(RespConfig.DEFAULT, withHeld(most));
                 var client = node.connect()) {
             client.send("SET", "k", "v".repeat(most / 4 - most / 4 / 32)).read();
             node.hold();
@@ -404,7 +404,7 @@ class RespMemoryTest {
 
     @Test
     void memoryOfSmallCommandsIsCounted() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
             client.line("MULTI").raw(RespClient.request("PING").repeat(1_000));
             for (int i = 0; i <= 1_000; i++)
                 client.read();
