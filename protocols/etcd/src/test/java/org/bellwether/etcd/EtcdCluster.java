@@ -30,7 +30,7 @@ import org.bellwether.request.RulesVersion;
 public final class EtcdCluster implements AutoCloseable {
 
     public final LocalCluster nodes;
-    private final EventLoops loops = EventLoops.open("etcd-test", 1, EventLoops.Kind.NIO);
+    private final EventLoops loops = EventLoops.open("etcd-test", 1);
     private final ClusterSecurity security;
     private final List<FrontEnd> ports = new ArrayList<>();
     private final Map<LocalCluster.RunningNode, Gateway> gateways = new HashMap<>();

@@ -10,7 +10,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -64,6 +63,7 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.MemoryNetwork;
+import org.jspecify.annotations.Nullable;
 
 /// A real node with a log in a real folder, and its HTTP server on a real port. It is the first of
 /// the given number of members; the others never start.
@@ -87,25 +87,22 @@ final class TestServer implements AutoCloseable {
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
             .build();
 
-    /// @param kind of the event loop; the fastest available if not given
+    /// @param kind of the event loop; null for that of the test class
     record Setup(int members, Limits limits, HttpTimeouts timeouts, long heldBytesMax,
-            EventLoops.Kind kind) {
+            EventLoops.@Nullable Kind kind) {
         Setup(int members, Limits limits, HttpTimeouts timeouts) {
-            this(members, limits, timeouts, FASTEST);
+            this(members, limits, timeouts, null);
         }
 
-        Setup(int members, Limits limits, HttpTimeouts timeouts, EventLoops.Kind kind) {
+        Setup(int members, Limits limits, HttpTimeouts timeouts, EventLoops.@Nullable Kind kind) {
             this(members, limits, timeouts, 64L << 20, kind);
         }
 
         /// Creates a single node whose HTTP clients can use this much memory.
         Setup(long heldBytesMax) {
-            this(1, Limits.DEFAULT, HttpTimeouts.DEFAULT, heldBytesMax, FASTEST);
+            this(1, Limits.DEFAULT, HttpTimeouts.DEFAULT, heldBytesMax, null);
         }
     }
-
-    private static final EventLoops.Kind FASTEST = Arrays.stream(EventLoops.Kind.values())
-            .filter(EventLoops.Kind::isAvailable).findFirst().orElseThrow();
 
     TestServer(Path dir) throws Exception {
         this(dir, new Setup(1, Limits.DEFAULT, HttpTimeouts.DEFAULT));
@@ -118,7 +115,10 @@ final class TestServer implements AutoCloseable {
     TestServer(Path dir, Setup setup, Storage tables) throws Exception {
         int members = setup.members();
         limits = setup.limits();
-        loops = EventLoops.open("http-test", 1, setup.kind());
+        var kind = setup.kind();
+        loops = kind == null
+                ? EventLoops.open("http-test", 1)
+                : EventLoops.open("http-test", 1, kind);
         realFolder = new FolderDisk(dir);
         folder = new FaultyDisk(realFolder);
         var all = new ArrayList<Member>();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.bellwether.api.Address;
 import org.bellwether.resp.protocol.Conversation;
+import org.bellwether.testing.SocketSetup;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,6 +64,7 @@ class FuzzTest {
                 "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0",
                 "--enable-native-access=ALL-UNNAMED", "-cp",
                 System.getProperty("java.class.path"), FuzzedNode.class.getName()));
+        command.addAll(1, SocketSetup.jvmFlags());
         if (whole) command.add(dir.resolve("node").toString());
         var process = new ProcessBuilder(command).redirectError(dir.resolve("log").toFile())
                 .start();

@@ -23,6 +23,7 @@ import org.bellwether.api.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Read;
+import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.node.LocalCluster;
@@ -52,7 +53,7 @@ class SeveralNodesTest {
     private static final String ELECTS = "elects";
     private static final String PUBLISH_IN_LOG = "redis.call('publish', 'news', 'logged')";
 
-    private final EventLoops loops = EventLoops.open("resp-test", 1, EventLoops.Kind.NIO);
+    private final EventLoops loops = EventLoops.open("resp-test", 1);
     private final Map<RunningNode, Address> addresses = new HashMap<>();
     private final List<RespServer> servers = new ArrayList<>();
     private final List<RespClient> clients = new ArrayList<>();
@@ -90,7 +91,8 @@ class SeveralNodesTest {
             backend.start();
         });
         addresses.put(node,
-                servers.getLast().bind(new Address("127.0.0.1", 0), loops.openSockets(0)));
+                servers.getLast().bind(new Address("127.0.0.1", 0),
+                        loops.openSockets(SocketLoops.count())));
     }
 
     @AfterEach

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -22,6 +24,12 @@ import redis.clients.jedis.Jedis;
 class OtherPlatformTest {
     private static final List<String> ON_A_MAC = List.of("env",
             "JAVA_TOOL_OPTIONS=-Dos.name=MacOSX");
+
+    /// The nodes must find out by themselves that they have no epoll.
+    @BeforeAll
+    static void forceNoKindOfLoop() {
+        System.clearProperty(EventLoops.KIND_PROPERTY);
+    }
 
     @Test
     void devFallsBackToTheMemoryEngine_andSaysSo(@TempDir Path dir) {

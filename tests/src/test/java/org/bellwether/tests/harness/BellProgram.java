@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
+import org.bellwether.testing.SocketSetup;
 import org.bellwether.transport.Ports;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
@@ -104,11 +105,11 @@ public final class BellProgram {
     }
 
     private List<String> flags() {
-        return Stream.concat(QUICK.stream(),
-                Stream.of("-Djava.library.path=" + folder, "-XX:AOTCache=" + cache,
+        return Stream.of(QUICK, SocketSetup.jvmFlags(),
+                List.of("-Djava.library.path=" + folder, "-XX:AOTCache=" + cache,
                         // No warning at every start if the cache belongs to another JVM.
                         "-Xlog:aot=off", "-Xlog:cds=off"))
-                .toList();
+                .flatMap(List::stream).toList();
     }
 
     private List<String> program() {

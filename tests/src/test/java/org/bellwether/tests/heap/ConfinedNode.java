@@ -11,6 +11,7 @@ import java.util.Objects;
 import org.bellwether.api.Address;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
+import org.bellwether.testing.SocketSetup;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.BellProgram;
 import org.bellwether.transport.Ports;
@@ -32,8 +33,9 @@ final class ConfinedNode implements AutoCloseable {
             throws IOException {
         group = MemoryGroup.create(dir.getFileName().toString(), limitBytes);
         var command = new ArrayList<>(group.prefix());
-        command.addAll(List.of(BellProgram.JAVA, "@../build/node.flags",
-                "--enable-native-access=ALL-UNNAMED",
+        command.addAll(List.of(BellProgram.JAVA, "@../build/node.flags"));
+        command.addAll(SocketSetup.jvmFlags());
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED",
                 "-Xmx" + MemoryLimit.heapBytes(limitBytes, storage), "-cp",
                 System.getProperty("java.class.path"), BellProgram.MAIN_CLASS));
         var arguments = new ArrayList<>(List.of("serve", "--dir", dir.toString(), "--memory-limit",
