@@ -87,6 +87,7 @@
     <jmh.version>1.37</jmh.version>
     <async.profiler.version>4.4</async.profiler.version>
     <ratis.version>3.3.0</ratis.version>
+    <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <micrometer.version>1.18.0</micrometer.version>
     <!-- The version that Micrometer uses. -->
     <prometheus.version>1.10.0</prometheus.version>

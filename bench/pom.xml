@@ -37,6 +37,12 @@
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
     </dependency>
+    <!-- The client of the web process in Java. It is Spring Boot's default, and shares one connection. -->
+    <dependency>
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
+      <version>${lettuce.version}</version>
+    </dependency>
     <!-- The engine we did not take, for the comparison by which that decision (ADR 5) can be measured again; 21 MB,
          most of it a Netty, gRPC and protobuf under names of its own, which so do not meet ours. -->
     <dependency>
@@ -106,6 +112,18 @@
               <includeScope>runtime</includeScope>
               <includeGroupIds>org.apache.ratis</includeGroupIds>
               <outputDirectory>${project.build.directory}/ratis</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lettuce</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>lettuce-core,reactor-core,reactive-streams,redis-authx-core,netty-resolver-dns,netty-codec-dns</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/lettuce</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -40,7 +40,7 @@
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <version>7.7.0.RELEASE</version>
+      <version>${lettuce.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -22,15 +22,20 @@ public final class BenchRun {
             return;
         }
         var options = parse(Path.of(args[0]), arguments);
-        var against = options.against();
-        if (against == null) {
+        if (options.loads().isEmpty()) {
             measureParts(options);
             return;
         }
         try (var launcher = new Launcher(options.dir())) {
-            var other = Checkout.of(launcher, options.home(), against);
-            System.out.println(new CommitComparison(options, launcher).measure(other));
+            System.out.println(compareLoads(options, launcher));
         }
+    }
+
+    private static String compareLoads(RunOptions options, Launcher launcher) throws IOException {
+        var against = options.against();
+        if (against == null) return QuickComparison.measure(options, launcher);
+        var other = Checkout.of(launcher, options.home(), against);
+        return new CommitComparison(options, launcher).measure(other);
     }
 
     /// A part that fails keeps its earlier sections, and the run goes on.

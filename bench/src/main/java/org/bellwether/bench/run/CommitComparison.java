@@ -8,39 +8,17 @@ import java.util.function.ToDoubleFunction;
 /// Compares this checkout with another version by CPU time per request, which depends less on the
 /// disk and on other programs than throughput does.
 final class CommitComparison {
-    static final String LOAD_NAME = "bullmq|sidekiq|reader|(set|get|hset|zadd|lpush|xadd|limiter)(-pipelined|-alone)?";
     static final String USUAL_LOADS = "bullmq,sidekiq,set,get,zadd,set-pipelined";
 
     private final RunOptions options;
     private final Launcher launcher;
     private final Turns turns = new Turns();
-    private final List<Load> loads = new ArrayList<>();
+    private final List<Load> loads;
 
     CommitComparison(RunOptions options, Launcher launcher) throws IOException {
         this.options = options;
         this.launcher = launcher;
-        for (var name : options.loads())
-            loads.addAll(loadsNamed(name));
-    }
-
-    private List<Load> loadsNamed(String name) throws IOException {
-        if (name.equals("bullmq"))
-            return new BullMqLoads(launcher, options.home()).both(BullMqLoads.CLIENTS);
-        var clients = RedisLoads.Clients.MANY;
-        if (name.endsWith("-pipelined")) clients = RedisLoads.Clients.PIPELINED;
-        if (name.endsWith("-alone")) clients = RedisLoads.Clients.ONE;
-        return List.of(switch (name.split("-", -1)[0]) {
-            case "sidekiq" -> RedisLoads.sidekiq();
-            case "reader" -> RedisLoads.readerBesideWriters();
-            case "set" -> RedisLoads.set(clients, options.keys());
-            case "get" -> RedisLoads.get(clients, options.keys());
-            case "hset" -> RedisLoads.hset(clients);
-            case "zadd" -> RedisLoads.zadd(clients);
-            case "lpush" -> RedisLoads.lpush(clients);
-            case "xadd" -> RedisLoads.xadd(clients);
-            case "limiter" -> RedisLoads.limiter(clients);
-            default -> throw new IllegalArgumentException("unknown load " + name);
-        });
+        this.loads = NamedLoads.chosenBy(options, launcher);
     }
 
     /// Returns the report.

@@ -20,7 +20,8 @@ final class ConnectBench {
         connectAll(peers.deployedRedis("warm-up", "redis-server", "always"), 0);
         var nodes = new BellNodes(launcher, options.home(), BellNodes.DEPLOYED_MEMORY_LIMIT);
         table.add(afterRestart(nodes, nodes.startDeployedWithoutTls("Bellwether without TLS")));
-        table.add(connectAll(peers.deployedRedisWithoutTls("Redis without TLS"), 0));
+        table.add(connectAll(
+                peers.deployedRedisWithoutTls("Redis without TLS", "redis-server", "always"), 0));
         table.add(afterRestart(nodes, nodes.secure("Bellwether")));
         table.add(connectAll(peers.deployedRedis("Redis", "redis-server", "always"), 0));
         page.put("connecting", ResultTable.whole(CLIENTS));

@@ -53,8 +53,8 @@ final class Peers {
         return primaryWithReplicas(name, _ -> command, login);
     }
 
-    ServerGroup deployedRedisWithoutTls(String name) {
-        var command = List.of(slowDisk(), redisCommand("redis-server", "always"));
+    ServerGroup deployedRedisWithoutTls(String name, String program, String sync) {
+        var command = List.of(slowDisk(), redisCommand(program, sync));
         return primaryWithReplicas(name, _ -> command, null);
     }
 

@@ -11,7 +11,7 @@ final class PostgresComparison {
     private PostgresComparison() {}
 
     static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
-        if (!PostgresServers.canRun() || !BullMqLoads.canRun()) {
+        if (!PostgresServers.canRun() || !NodeJsScript.canRun()) {
             System.err.println(
                     "PostgreSQL is left out: it needs npm, and the directory of initdb on the PATH");
             return;

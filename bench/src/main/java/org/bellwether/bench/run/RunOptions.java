@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param home    the checkout that is measured
 /// @param against the commit or checkout of `--compare`; null in any other run
-/// @param loads   those of `--compare`; empty in any other run
+/// @param loads   empty in a run of parts
 /// @param setting the name and value of a cluster setting for this checkout; empty for none
 /// @param turn    for how long one system gets one load
 /// @param steady  for how long one system gets the fixed rate
@@ -39,7 +39,12 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             --keys is for the parts size and backlog; import copies a fifth of them.
             The servers' data is in --dir, by default data/bench. Their logs stay there, one file for each part.
             It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
-            etcd, wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ.
+            etcd, wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ and ioredis.
+
+            bench/run --loads LOAD,... [--rounds 6] [--seconds 2] [--keys 100000] [--memory-limit 2g] [--dir DIR]
+
+            Prints throughput and latency beside those of Redis with `appendfsync always`, in a few minutes.
+            Both run in the deployed setup of RESULTS.md, but without TLS, as for its web process.
 
             bench/run --compare VERSION [--loads LOAD,...] [--rounds 6] [--seconds 2] [--keys 100000]
                       [--memory-limit 2g] [--setting NAME=VALUE] [--dir DIR]
@@ -47,7 +52,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             Compares this checkout with another version by CPU time per request, in a few minutes.
             Both run in the deployed setup of RESULTS.md.
             Only this checkout gets the --setting, so `--compare .` measures what a setting costs.
-            VERSION is a commit, or the directory of a checkout. A LOAD is bullmq, sidekiq, reader, or one of set,
+            VERSION is a commit, or the directory of a checkout. A LOAD is web, bullmq, sidekiq, reader, or one of set,
             get, hset, zadd, lpush, xadd and limiter, which may end in -pipelined or -alone (one client).
             The default is %s"""
             .formatted(Part.names(List.of(Part.values())), CommitComparison.USUAL_LOADS);
@@ -74,10 +79,9 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
 
     /// @throws IllegalArgumentException with a message for the user
     static RunOptions parse(Path home, List<String> arguments) throws IOException {
-        boolean compares = arguments.contains("--compare");
-        var ofThisMode = compares
-                ? "compare|loads|setting|memory-limit"
-                : "only|out|steady-seconds";
+        boolean compares = arguments.contains("--compare") || arguments.contains("--loads");
+        var ofThisMode = compares ? "loads|memory-limit" : "only|out|steady-seconds";
+        if (arguments.contains("--compare")) ofThisMode += "|compare|setting";
         var given = new HashMap<String, String>();
         for (int i = 0; i < arguments.size(); i += 2) {
             var name = arguments.get(i);
@@ -108,10 +112,10 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
     private static List<String> loads(String names) {
         var loads = List.of(names.split(",", -1));
         for (var name : loads) {
-            if (!name.matches(CommitComparison.LOAD_NAME))
+            if (!name.matches(NamedLoads.NAME_PATTERN))
                 throw new IllegalArgumentException("unknown load " + name);
         }
-        if (loads.contains("bullmq") && !BullMqLoads.canRun())
+        if (loads.contains("bullmq") && !NodeJsScript.canRun())
             throw new IllegalArgumentException("the load bullmq needs node and npm");
         return loads;
     }

@@ -15,7 +15,7 @@ final class WarmUpBench {
     private WarmUpBench() {}
 
     static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
-        if (!BullMqLoads.canRun()) {
+        if (!NodeJsScript.canRun()) {
             System.err.println("the warm-up is left out: it needs npm");
             return;
         }
