@@ -13,7 +13,7 @@ import org.bellwether.tests.harness.BellProgram;
 enum OldRelease {
     FIRST("0092221"), V0_1_0("26c71001"), V0_2_0("c2066d35"), V0_3_0("a32d54d2"),
     /// The latest.
-    V0_4_0("eba80bbc");
+    V0_4_0("41e19766");
 
     final String commit;
 
