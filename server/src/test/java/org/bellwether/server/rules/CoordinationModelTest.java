@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Random transactions, leases and writes of other kinds run on a leader, whose mutations a replica
 /// replays. Ranges at every revision and the history must agree with a sorted map.
 @ParameterizedClass
-@ValueSource(ints = {RulesVersion.V5, RulesVersion.V6, RulesVersion.V7})
+@ValueSource(ints = {RulesVersion.V5, RulesVersion.V6, RulesVersion.V7, RulesVersion.V8})
 class CoordinationModelTest {
     private static final byte[] LETTERS = {0, '/', 'a', 'b', -1};
 

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// Nodes with different programs apply the same log during an upgrade, so a released version of the
-/// rules never changes. Each version has a log that was recorded with the program of its release.
+/// rules never changes. Its log was recorded with the program of its release.
 ///
-/// If this test fails, correct the program and keep the recording: other behaviour needs a new
-/// version of the rules. `src/test/rules/README.md` says how a log is recorded.
+/// If this test fails for a released version, correct the program and keep the recording: other
+/// behaviour needs a new version. `src/test/rules/README.md` says how a log is recorded.
 class RecordedLogTest {
     private static final int FIRST_RECORDED_VERSION = 4;
     private static final int LAST_RELEASED_VERSION = RulesVersion.V7;

@@ -49,7 +49,7 @@ final class Version7Recorder {
 
     /// @param args the name of the commit, and the directory of the recordings
     static void main(String[] args) throws IOException, BadFrameException {
-        Version6Recorder.write(args, "version-7", new Version7Recorder().record());
+        Version6Recorder.write(args, "version-7", recordUnder(RulesVersion.V7));
         Version6Recorder.write(args, COORDINATION_LOG,
                 Version6Recorder.recordUnder(RulesVersion.V7));
         Version6Recorder.write(args, RARE_CASES_LOG,
@@ -57,9 +57,13 @@ final class Version7Recorder {
         Version6Recorder.write(args, Version7Encodings.NAME, Version7Encodings.record());
     }
 
-    private List<Recording.Entry> record() {
+    static List<Recording.Entry> recordUnder(int version) {
+        return new Version7Recorder().record(version);
+    }
+
+    private List<Recording.Entry> record(int version) {
         recorder.begin("shared revisions");
-        recorder.upgrade(RulesVersion.V7);
+        recorder.upgrade(version);
         recorder.write(new KeepHistory(KeyRange.withPrefix(Bytes.utf8("a/"))));
         for (int i = 0; i < 200; i++) {
             recorder.write(new Command.Transaction(List.of(),

@@ -43,7 +43,7 @@ class MutationsOnAnyStateTest {
             "XADD K * f E", "SETBIT K N 1", "MOVE K 1", "COPY K K DB 1 REPLACE", "SWAPDB 0 1");
 
     private final Random random = new Random(SEED);
-    private final LeadingMachine leader = new LeadingMachine(RulesVersion.V7, START_MILLIS);
+    private final LeadingMachine leader = new LeadingMachine(RulesVersion.NEWEST, START_MILLIS);
     private long millis = START_MILLIS;
 
     private byte[] nextEntry() {
@@ -90,7 +90,7 @@ class MutationsOnAnyStateTest {
 
     @Test
     void aReplicaWithOtherKeysAppliesThem_andKeepsEachBlockInOneTree() {
-        var replica = new LeadingMachine(RulesVersion.V7, START_MILLIS);
+        var replica = new LeadingMachine(RulesVersion.NEWEST, START_MILLIS);
         for (int i = 0; i < 6_000; i++) {
             var payload = nextEntry();
             if (random.nextInt(4) > 0) replica.apply(payload);
