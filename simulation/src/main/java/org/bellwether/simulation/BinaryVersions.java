@@ -10,7 +10,7 @@ record BinaryVersions(int first, int last) {
     static final BinaryVersions NEWEST = new BinaryVersions(RulesVersion.NEWEST,
             RulesVersion.NEWEST);
 
-    /// A quarter of the runs upgrade from a released version, and a tenth stay on one.
+    /// Of 20 runs, 6 upgrade from a released version, and 2 stay on one.
     static BinaryVersions of(Chance chance) {
         return switch (chance.below(20)) {
             case 0 -> new BinaryVersions(RulesVersion.V3, RulesVersion.NEWEST);
@@ -19,6 +19,7 @@ record BinaryVersions(int first, int last) {
             case 4 -> new BinaryVersions(RulesVersion.V4, RulesVersion.V4);
             case 5 -> new BinaryVersions(RulesVersion.V5, RulesVersion.V5);
             case 6 -> new BinaryVersions(RulesVersion.V6, RulesVersion.NEWEST);
+            case 7 -> new BinaryVersions(RulesVersion.V7, RulesVersion.NEWEST);
             default -> NEWEST;
         };
     }
