@@ -151,6 +151,21 @@ class RollingUpgradeTest {
     }
 
     @Test
+    void clusterOfTheLatestReleaseIsFinalized() {
+        create(OldRelease.V0_4_0);
+        var application = new CoordinatingApplication(node -> address(node, 0));
+        for (int node : NODES)
+            restart(node, BellProcess::start);
+        Await.until("the announcement", () -> status().contains("or it happens at"));
+        NODES.forEach(application::writeAndCheck);
+
+        upgrade();
+        NODES.forEach(this::checkKeys);
+        NODES.forEach(application::writeAndCheck);
+        Typed.run(Exit.OK, "verify", "--node", http(1), "--timeout", "30s");
+    }
+
+    @Test
     void upgradedClusterBecomesSecureWhileClientsWrite() throws InterruptedException {
         create(OldRelease.FIRST);
         var login = new AtomicReference<>(Credentials.NONE);
