@@ -57,13 +57,12 @@ class LargeValueRespTest {
         assertEquals(0L, client.say("EXISTS g"));
     }
 
-    /// The second step of `GETDEL` would come after the `SET`.
+    /// The second step of `GETDEL` must come before the `SET`.
     @Test
-    void aWriteThatReturnsALargeValueIsRefusedIfALaterOneHasStarted() throws Exception {
+    void laterWritesWaitForAWriteThatReturnsALargeValue() throws Exception {
         assertEquals(2_000_001L, client.say("SETRANGE p 2000000 x"));
         client.raw(RespClient.request("GETDEL", "p") + RespClient.request("SET", "p", "new"));
-        assertEquals("-ERR returned value of 2000001 bytes is over the limit of 1048576",
-                client.read());
+        assertEquals("\0".repeat(2_000_000) + "x", client.read());
         assertEquals("+OK", client.read());
         assertEquals("new", client.say("GET p"));
     }

@@ -180,7 +180,7 @@ class ScriptsTest extends FakeNodeFixture {
 
         node.hold();
         client.line("FCALL f 0").line("FCALL f 0").line("GET k").line("FCALL f 0");
-        node.awaitHeld(2);
+        node.awaitHeld(1);
         node.store(store -> {
             store.holds = false;
             store.write(new Command.SetScripts(store.scripts().next(writing)), FakeNode.HANG,
@@ -259,7 +259,7 @@ class ScriptsTest extends FakeNodeFixture {
     // Pipelines and transactions.
 
     @Test
-    void scriptsOfAPipelineRunTogetherWithWrites_orWithReadsIfTheyCannotWrite() throws Exception {
+    void withoutSequencesScriptsRunTogetherWithWrites_orAloneIfTheyCannotWrite() throws Exception {
         node.hold();
         client.send("EVAL", CALL, "0", "incr", "k").line("INCR k")
                 .send("EVAL", CALL, "0", "incr", "k")
@@ -273,7 +273,7 @@ class ScriptsTest extends FakeNodeFixture {
         });
         for (long expected = 1; expected <= 3; expected++)
             assertEquals(expected, client.read());
-        node.awaitHeld(3);
+        node.awaitHeld(1);
         node.letGo();
         for (var expected : List.of("3", "3", "3", "+PONG"))
             assertEquals(expected, client.read());

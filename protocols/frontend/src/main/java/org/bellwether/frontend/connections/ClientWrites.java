@@ -108,11 +108,11 @@ public final class ClientWrites {
     }
 
     /// Holds the connection until [#release].
-    void hold() {
+    public void hold() {
         held++;
     }
 
-    void release() {
+    public void release() {
         held--;
         onReleased.run();
     }

@@ -330,6 +330,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
                     send();
                     store.order().advance();
                 } while (pending.isFirstAnswered() && !isClogged());
+                if (!ending && writes.stopsReading()) socket().setReading(false);
                 recount();
             } catch (Throwable broken) {
                 exceptionCaught(context(), broken);
