@@ -73,8 +73,9 @@ record LoadReports(LoadHistory history, RespNode redis, Map<String, ClientPort<?
         return redis.connections().stream().limit(CLIENTS_MAX).map(connection -> {
             var session = connection.session();
             return new JsonObject().with("address", ClientLine.remote(session))
-                    .with("name", session.name()).with("user", session.user())
-                    .with("library", session.library()).with("command", session.lastCommand())
+                    .with("name", session.client().name()).with("user", session.auth().user())
+                    .with("library", session.client().library())
+                    .with("command", session.client().lastCommand())
                     .with("age_ms", 1_000 * session.ageSeconds(now))
                     .with("idle_ms", 1_000 * connection.idleSeconds(now));
         }).toList();

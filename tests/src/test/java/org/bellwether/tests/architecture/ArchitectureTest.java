@@ -254,15 +254,18 @@ class ArchitectureTest {
                     "resp.protocol", "frontend.security"),
             respPart("resp.table").uses("resp.connection", "resp.permissions",
                     "redis"),
-            respPart("resp.cluster").uses("resp.session", "resp.config").uses("resp.nodes", "redis.key", "resp.table",
+            respPart("resp.cluster").uses("resp.session", "resp.config").uses("resp.nodes",
+                    "redis.key", "resp.table",
                     "resp.connection",
                     "resp.permissions", "resp.pubsub", "resp.protocol"),
-            respPart("resp.scripts").uses("resp.session", "resp.config").uses("memory").uses("resp.statistics")
+            respPart("resp.scripts").uses("resp.session", "resp.config").uses("memory")
+                    .uses("resp.statistics")
                     .uses("resp.table", "resp.connection", "resp.permissions",
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("resp.commands").uses("resp.listing", "resp.session", "resp.config").uses("memory").uses("request")
+            respPart("resp.commands").uses("resp.listing", "resp.session", "resp.config")
+                    .uses("memory").uses("request")
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
                     .uses("resp.scripts", "resp.cluster", "resp.table",
@@ -312,7 +315,8 @@ class ArchitectureTest {
                             "resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
                             "server.transport", "server.metrics", "frontend",
-                            "frontend.loop", "resp", "resp.connection", "resp.config", "http",
+                            "frontend.loop", "resp", "resp.connection", "resp.session",
+                            "resp.config", "http",
                             "http.routes", "frontend.tls", "frontend.security",
                             "frontend.connections", "node", "node.state", "node.log",
                             "node.context",
