@@ -8,11 +8,18 @@ import org.jspecify.annotations.Nullable;
 /// [Command.Transaction], each step stands by itself, and the leader may stop before any of them.
 /// The result is [Result.Performed]. A sequence that is refused has performed no step.
 ///
-/// A later write of the same caller can overtake a sequence, so wait for its outcome first.
+/// A later write of the same caller can overtake a sequence, so wait for its outcome first,
+/// or send another sequence that names it in `after`.
 ///
 /// @param steps         each one that a sequence [may contain][#mayContain]
 /// @param replyBytesMax the leader stops before the outcomes exceed this size
-public record Sequence(List<StoreRequest> steps, int replyBytesMax) implements Command {
+/// @param id            a random number by which another sequence can follow this one, or [#NO_ID]
+/// @param after         the ID of an earlier sequence, or [#NO_ID]. No step runs unless the same
+///                      leader has just performed all of that one, and it has changed something
+public record Sequence(List<StoreRequest> steps, int replyBytesMax, long id,
+        long after) implements Command {
+    /// Names no sequence.
+    public static final long NO_ID = 0;
     /// Limit for the number of steps.
     public static final int STEPS_MAX = 1_024;
     /// Limit for the size of all steps.
@@ -29,6 +36,11 @@ public record Sequence(List<StoreRequest> steps, int replyBytesMax) implements C
         }
         if (replyBytesMax < 0 || replyBytesMax > REPLY_BYTES_MAX)
             throw new IllegalArgumentException("replyBytesMax must be 0 to " + REPLY_BYTES_MAX);
+    }
+
+    /// Creates a sequence that follows no other, and that none can follow.
+    public Sequence(List<StoreRequest> steps, int replyBytesMax) {
+        this(steps, replyBytesMax, NO_ID, NO_ID);
     }
 
     /// Whether the request is a plain read or command, a transaction or a script.

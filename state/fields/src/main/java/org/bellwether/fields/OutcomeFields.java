@@ -189,11 +189,11 @@ public final class OutcomeFields {
                 events.forEach(each -> ItemFields.write(out, each));
                 ItemFields.write(out, through);
             }
-            case Result.Performed(var outcomes, boolean declinesNext, boolean hasChanged) -> {
-                out.u8(PERFORMED).i32(outcomes.size());
-                for (var outcome : outcomes)
+            case Result.Performed steps -> {
+                out.u8(PERFORMED).i32(steps.outcomes().size());
+                for (var outcome : steps.outcomes())
                     write(out, outcome);
-                out.bool(declinesNext).bool(hasChanged);
+                out.bool(steps.declinesNext()).bool(steps.hasChanged()).i64(steps.clockMillis());
             }
             case Result.Steps(var outcomes) -> {
                 out.u8(STEPS).i32(outcomes.size());
@@ -284,7 +284,7 @@ public final class OutcomeFields {
                     throw new IllegalArgumentException("a sequence within something else");
                 yield new Result.Performed(
                         in.list(BYTES_MIN, "steps", () -> read(in, Inside.SEQUENCE)), in.bool(),
-                        in.bool());
+                        in.bool(), in.i64());
             }
             case STEPS -> {
                 if (inside == Inside.STEPS || inside == Inside.BATCH)

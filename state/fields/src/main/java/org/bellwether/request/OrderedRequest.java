@@ -23,10 +23,14 @@ public interface OrderedRequest extends Consumer<Outcome> {
 
     Kind kind();
 
+    default boolean onlyReads() {
+        return kind() == Kind.READ;
+    }
+
     /// Whether it needs no other node if it starts by itself, and so works without a quorum.
     boolean isLocal();
 
-    /// Whether it may send messages to subscribers through the log.
+    /// Whether it may publish messages through the log, as a script can.
     boolean mayPublish();
 
     /// Returns its size in a sequence; more than [Sequence#BYTES_MAX] if none can contain it.

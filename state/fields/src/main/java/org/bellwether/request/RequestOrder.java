@@ -4,22 +4,22 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
-import org.bellwether.api.StoreRequest;
 import org.bellwether.request.OrderedRequest.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which requests of one connection run together, so that they share commits and still take
-/// effect in their order (ADR 35).
+/// effect in their order (ADR 13).
 ///
 /// One *group* runs at a time, and ends with its last reply. Reads join running reads, and writes
 /// join running writes. Anything else waits for the end of the group. If the waiting requests
-/// cannot all run beside each other then, they go to the leader as one [Sequence]. Nothing joins a
-/// sequence, because the leader may stop it early, and a failover may repeat it.
+/// cannot all run beside each other then, they go to the leader as one [Sequence]. The leader may
+/// stop a sequence early, and a failover may repeat it. So only another sequence joins it, which the
+/// leader skips unless the one before is complete. What has not run waits again, in its old place.
 ///
 /// A published message stays out of the log, and leaves at the turn of its reply. Only if a later
 /// request may publish through the log, it must take that way too, or it would be overtaken.
@@ -28,18 +28,22 @@ import org.jspecify.annotations.Nullable;
 /// simulation must find.
 public class RequestOrder {
     private static final int STEPS_MIN = 8;
+    /// A sequence joins others once the waiting requests are this share of the running ones. One
+    /// for each packet would cost more CPU than its early start gains.
+    private static final int JOINING_SHARE_DIVISOR = 4;
     private static final int REPLY_BYTES_MIN = 64 * 1024;
     private static final Outcome CANCELLED = new Outcome.Overloaded(Outcome.Busy.FULL,
             "the connection closed");
-    private static final Outcome READ_LOST = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
-            "no leader confirmed the read in time");
 
     private final Host host;
     private final Deque<OrderedRequest> waiting = new ArrayDeque<>(1);
     /// The requests of the group whose replies are not written yet.
     private int running;
     private Kind group = Kind.READ;
-    private boolean groupHasMessage;
+    /// The sequences of the group whose requests have no outcomes yet, the oldest first.
+    private final Deque<SentSequence> sent = new ArrayDeque<>(0);
+    /// After so many replies, all messages outside the log are published.
+    private int repliesUntilPublished;
     /// So many of the first waiting requests have come back from a sequence, and join no other.
     private int returned;
     /// The outcome of the writes among those; null if they start by themselves.
@@ -52,21 +56,19 @@ public class RequestOrder {
 
     /// The connection.
     public interface Host {
-        /// Whether back-pressure lets a request of this kind start.
+        /// Whether back-pressure lets the request start.
         ///
         /// @param isFirst whether it begins a group
-        boolean hasRoomFor(Kind kind, boolean isFirst);
+        boolean hasRoomFor(OrderedRequest next, boolean isFirst);
 
         boolean allowsSequences();
+
+        /// Returns 64 random bits.
+        long randomId();
 
         /// Passes a sequence to the store, and calls [#advance] some time after `done`.
         void send(Sequence sequence, Consumer<Outcome> done);
     }
-
-    /// A request of a sequence.
-    ///
-    /// @param step null for a message that stays out of the log
-    private record Member(OrderedRequest request, @Nullable StoreRequest step) {}
 
     public RequestOrder(Host host) {
         this.host = host;
@@ -76,12 +78,13 @@ public class RequestOrder {
     /// arrived together can run together.
     public void add(OrderedRequest request) {
         waiting.addLast(request);
-        if (waiting.size() == 1 && request.isLocal()) advance();
+        if (isCancelled || (waiting.size() == 1 && request.isLocal())) advance();
     }
 
     /// Called for each request, in their order, when its reply is written or dropped.
     public void onReplied() {
         if (--running < 0) throw new IllegalStateException("a reply to a request that waits");
+        if (repliesUntilPublished > 0) repliesUntilPublished--;
     }
 
     /// Starts what may start. Called at the end of a turn, and after replies.
@@ -90,13 +93,25 @@ public class RequestOrder {
             var next = waiting.getFirst();
             if (isCancelled) {
                 take().accept(CANCELLED);
-            } else if ((running > 0 && !joinsGroup(next))
-                    || !host.hasRoomFor(next.kind(), running == 0)) {
+            } else if (!host.hasRoomFor(next, running == 0)) {
                 return;
-            } else if (running > 0 || !sendSequence()) {
+            } else if (running > 0 && joinsGroup(next)) {
+                startFirst();
+            } else if (!sendSequence()) {
+                if (running > 0) return;
                 startFirst();
             }
         }
+    }
+
+    /// Whether no group is running.
+    public boolean isIdle() {
+        return running == 0;
+    }
+
+    /// Whether a sequence is on its way.
+    public boolean awaitsSequence() {
+        return !sent.isEmpty();
     }
 
     /// Fails the requests that have not started, and all that a sequence returns later.
@@ -107,7 +122,7 @@ public class RequestOrder {
 
     /// Whether the request may start beside the running ones. Hook for a planted bug.
     protected boolean joinsGroup(OrderedRequest next) {
-        return joins(group, groupHasMessage, next);
+        return joins(group, repliesUntilPublished > 0, next);
     }
 
     private static boolean joins(Kind group, boolean hasMessage, OrderedRequest next) {
@@ -122,12 +137,9 @@ public class RequestOrder {
 
     private void startFirst() {
         var next = take();
-        if (running == 1) {
-            group = next.kind();
-            groupHasMessage = false;
-        }
-        groupHasMessage |= next.kind() == Kind.MESSAGE;
-        var failed = returned > 0 && next.kind() != Kind.READ && !next.isLocal() ? failure : null;
+        if (running == 1) group = next.kind();
+        if (next.kind() == Kind.MESSAGE) repliesUntilPublished = running;
+        var failed = returned > 0 && mayWrite(next) ? failure : null;
         if (returned > 0) returned--;
         if (failed == null)
             next.start();
@@ -137,20 +149,47 @@ public class RequestOrder {
 
     // Sequences.
 
-    /// Begins a group with a sequence, and returns false instead if that would gain nothing.
+    /// Sends the first waiting requests as a sequence, and returns false if they do not make one.
     private boolean sendSequence() {
-        if (waiting.size() == 1 || returned > 0 || waiting.getFirst().isLocal()) return false;
-        int together = countJoining();
-        if (together == waiting.size() || !host.allowsSequences()) return false;
-        int count = countFitting();
-        if (count <= together) return false;
-        var members = takeMembers(count);
-        var steps = new ArrayList<StoreRequest>(count);
-        for (var member : members)
-            if (member.step != null) steps.add(member.step);
+        int count = running == 0 ? lengthOfFirstSequence() : lengthOfJoiningSequence();
+        if (count == 0 || !host.allowsSequences()) return false;
+        var requests = new ArrayList<OrderedRequest>(count);
+        for (int i = 0; i < count; i++)
+            requests.add(take());
+        long after = sent.isEmpty() ? Sequence.NO_ID : sent.getLast().id;
+        // An odd number differs from `NO_ID`.
+        var next = new SentSequence(host.randomId() | 1, requests);
+        sent.addLast(next);
         group = Kind.EXCLUSIVE;
-        host.send(new Sequence(steps, replyBytesMax), outcome -> onOutcome(members, outcome));
+        if (next.hasDirectMessage()) repliesUntilPublished = running;
+        host.send(new Sequence(next.steps, replyBytesMax, next.id, after),
+                outcome -> onOutcome(next, outcome));
         return true;
+    }
+
+    /// Returns 0 unless a sequence takes more requests than could run together without one.
+    private int lengthOfFirstSequence() {
+        if (waiting.size() == 1 || returned > 0 || waiting.getFirst().isLocal()) return 0;
+        int together = countJoining();
+        int count = together == waiting.size() ? 0 : countFitting();
+        return count > together ? count : 0;
+    }
+
+    /// Returns 0 without a write, because reads need no commit. After an early stop, the next one
+    /// is likely, and all sequences behind it would be sent in vain.
+    private int lengthOfJoiningSequence() {
+        if (sent.isEmpty() || stepsMax < Sequence.STEPS_MAX
+                || waiting.size() * JOINING_SHARE_DIVISOR < running)
+            return 0;
+        int count = countFitting();
+        var requests = waiting.iterator();
+        for (int i = 0; i < count; i++)
+            if (mayWrite(requests.next())) return count;
+        return 0;
+    }
+
+    private static boolean mayWrite(OrderedRequest request) {
+        return !request.onlyReads() && request.kind() != Kind.MESSAGE;
     }
 
     /// Returns how many of the first waiting requests could be one group without a sequence.
@@ -172,71 +211,51 @@ public class RequestOrder {
         int count = 0;
         for (var next : waiting) {
             bytes += next.sequenceBytes();
-            if (count == stepsMax || bytes > Sequence.BYTES_MAX) break;
+            if (count == stepsMax || bytes > Sequence.BYTES_MAX
+                    || (repliesUntilPublished > 0 && next.mayPublish()))
+                break;
             count++;
         }
         return count;
     }
 
-    private List<Member> takeMembers(int count) {
-        var requests = new OrderedRequest[count];
-        int lastPublisher = -1;
-        for (int i = 0; i < count; i++) {
-            requests[i] = take();
-            if (requests[i].mayPublish()) lastPublisher = i;
+    /// Outcomes count in the order of their sequences, whichever arrives first.
+    private void onOutcome(SentSequence sequence, Outcome outcome) {
+        sequence.outcome = outcome;
+        while (!sent.isEmpty() && sent.getFirst().outcome != null) {
+            var first = sent.removeFirst();
+            int done = answer(first, Objects.requireNonNull(first.outcome));
+            if (done == first.requests.size()) continue;
+            // The leader skips the later sequences, so their outcomes do not matter.
+            while (!sent.isEmpty())
+                putBack(sent.removeLast().requests);
+            putBack(first.requests.subList(done, first.requests.size()));
         }
-        var members = new ArrayList<Member>(count);
-        for (int i = 0; i < count; i++) {
-            boolean isSent = requests[i].kind() != Kind.MESSAGE || i < lastPublisher;
-            members.add(new Member(requests[i], isSent ? requests[i].joinSequence() : null));
-        }
-        return members;
-    }
-
-    private void onOutcome(List<Member> members, Outcome outcome) {
-        failure = null;
-        int done = 0;
-        if (outcome instanceof Outcome.Applied(Result.Performed performed, var _)) {
-            done = answer(members, performed.outcomes());
-            returned = performed.declinesNext() ? 1 : 0;
-            adaptLimits(performed, done, done == members.size());
-        } else if (outcome instanceof Outcome.Unknown) {
-            done = answer(members, outcomesInDoubt(members, outcome));
-        } else {
-            // No step has run. A refusal, as for a full disk, may not apply to each write.
-            returned = members.size();
-            if (!(outcome instanceof Outcome.Refused)) failure = outcome;
-        }
-        running -= members.size() - done;
-        for (var member : members.subList(done, members.size()).reversed())
-            waiting.addFirst(member.request);
         if (isCancelled) advance();
     }
 
-    /// Passes these outcomes to the first members, and returns how many members are done.
-    private static int answer(List<Member> members, List<Outcome> outcomes) {
-        var next = outcomes.iterator();
-        int done = 0;
-        for (var member : members) {
-            if (member.step == null)
-                member.request.start();
-            else if (next.hasNext())
-                member.request.accept(next.next());
-            else
-                break;
-            done++;
+    /// Returns how many requests of the sequence are done.
+    private int answer(SentSequence sequence, Outcome outcome) {
+        failure = null;
+        if (outcome instanceof Outcome.Applied(Result.Performed performed, var _)) {
+            int done = sequence.answer(performed.outcomes());
+            returned = performed.declinesNext() ? 1 : 0;
+            boolean wasSkipped = performed.outcomes().isEmpty() && !performed.declinesNext();
+            if (!wasSkipped) adaptLimits(performed, done, done == sequence.requests.size());
+            return done;
         }
-        return done;
+        if (outcome instanceof Outcome.Unknown)
+            return sequence.answerInDoubt(outcome, !sent.isEmpty());
+        // No step has run. A refusal, as for a full disk, may not apply to each write.
+        returned = sequence.requests.size();
+        if (!(outcome instanceof Outcome.Refused)) failure = outcome;
+        return 0;
     }
 
-    /// Returns the outcomes up to the last write. A read before that must not run again, because it
-    /// could see the write.
-    private static List<Outcome> outcomesInDoubt(List<Member> members, Outcome unknown) {
-        var outcomes = new ArrayList<Outcome>(members.size());
-        for (var member : members)
-            if (member.step != null)
-                outcomes.add(member.step instanceof Read ? READ_LOST : unknown);
-        return outcomes.subList(0, outcomes.lastIndexOf(unknown) + 1);
+    private void putBack(List<OrderedRequest> requests) {
+        requests.reversed().forEach(waiting::addFirst);
+        running -= requests.size();
+        repliesUntilPublished = Math.min(repliesUntilPublished, running);
     }
 
     private void adaptLimits(Result.Performed performed, int done, boolean isComplete) {

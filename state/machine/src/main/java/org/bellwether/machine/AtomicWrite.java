@@ -155,8 +155,10 @@ final class AtomicWrite implements Draft {
             case ScriptEdit edit -> change(edit, CommandExecutor::editScripts);
             case SettingsEdit edit -> change(edit, CommandExecutor::editSettings);
             case KeepHistory keep -> change(keep, CommandExecutor::keepHistory);
-            case Command.Change _, Sequence _ ->
-                throw new IllegalArgumentException("not an atomic write: " + command);
+            // Only one whose encoding is too large for the loop gets here.
+            case Sequence _ -> applied(Result.Performed.NOTHING);
+            case Command.Change _ ->
+                throw new IllegalArgumentException("not a command for the tables: " + command);
         };
     }
 

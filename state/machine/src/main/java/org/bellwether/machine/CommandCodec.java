@@ -144,8 +144,8 @@ public final class CommandCodec {
                     ItemFields.write(into, watch);
                 writeSteps(steps, into);
             }
-            case Sequence(var steps, int replyBytesMax) ->
-                writeSteps(steps, into.u8(SEQUENCE)).i32(replyBytesMax);
+            case Sequence(var steps, int replyBytesMax, long id, long after) ->
+                writeSteps(steps, into.u8(SEQUENCE)).i32(replyBytesMax).i64(id).i64(after);
             case Upload.Piece(var id, int offset, var content) ->
                 into.u8(UPLOAD_PIECE).uuid(id).i32(offset).bytes(content);
             case Upload.Finish(var id, int length, int database, var put) ->
@@ -347,7 +347,7 @@ public final class CommandCodec {
             case PROGRAM -> new Command.Program(from.bytes());
             case SEQUENCE -> new Sequence(
                     from.list(1, "steps", () -> readInSequence(from.u8(), from, calls)),
-                    from.i32());
+                    from.i32(), from.i64(), from.i64());
             case EDIT_SCRIPTS -> new ScriptEdit(from.i64(), readScriptEditKind(from), from.bytes());
             case EDIT_SETTINGS -> readSettingsEdit(from);
             case EDIT_NOTE -> new NoteEdit(from.text(), from.text(), from.text(),

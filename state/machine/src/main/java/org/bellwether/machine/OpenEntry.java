@@ -326,6 +326,11 @@ public final class OpenEntry {
                 start.limits().entryBytesMax() - MutationPayload.HEADER_BYTES);
     }
 
+    /// See [Stamp#clockMillis].
+    public long clockMillis() {
+        return now.clockMillis();
+    }
+
     /// Returns the revision after the last write.
     public Revision revision() {
         return isSpoiled ? revisionBefore : keyspace.revision();

@@ -238,7 +238,7 @@ class ArchitectureTest {
             respPart("resp.statistics"),
             respPart("resp.config").uses("memory", "frontend.security"),
             respPart("resp.session").uses("resp.config", "redis.dump", "archive.exporting"),
-            respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J),
+            respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J, NETTY),
             respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
                     "resp.protocol", "frontend.security", "fields"),
             respPart("resp.permissions").uses("resp.statistics", "resp.pubsub",
@@ -251,10 +251,11 @@ class ArchitectureTest {
                             "frontend.connections", "frontend.security")
                     .outside(SLF4J, NETTY),
             respPart("resp.listing").uses("resp.connection", "resp.session", "resp.config",
-                    "resp.protocol", "frontend.security"),
+                    "resp.protocol", "frontend.security").outside(NETTY),
             respPart("resp.table").uses("resp.connection", "resp.permissions",
                     "redis"),
-            respPart("resp.cluster").uses("resp.session", "resp.config").uses("resp.nodes",
+            respPart("resp.cluster").uses("resp.listing", "resp.session", "resp.config").uses(
+                    "resp.nodes",
                     "redis.key", "resp.table",
                     "resp.connection",
                     "resp.permissions", "resp.pubsub", "resp.protocol"),

@@ -38,6 +38,10 @@ public sealed interface Action {
         /// Whether the request is a read, as far as this node knows the script at this moment.
         boolean onlyReads(Session session, Arguments arguments);
 
+        /// Whether the request brings a new script that only this node may get to see. An `EVALSHA`
+        /// behind it must wait for its reply, and then take the text to the leader.
+        boolean loadsLocally(Session session, Arguments arguments);
+
     }
 
     /// Writes the reply that a command has inside a script, where its own action cannot run.

@@ -39,7 +39,8 @@ public final class ClientPause {
     }
 
     private void after(List<RespRequest> writes, Runnable task) {
-        if (isActive() && writes.stream().anyMatch(each -> each.isWanted() && !each.isAnswered())) {
+        if (isActive() && writes.stream().anyMatch(each -> each.isWanted() && !each.isAnswered()
+                && each.connection().store().mayHave(each))) {
             var _ = loop.schedule(() -> after(writes, task), CHECK_MILLIS,
                     TimeUnit.MILLISECONDS);
         } else {

@@ -1,6 +1,7 @@
 package org.bellwether.resp.connection;
 
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
@@ -8,6 +9,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.ClientQuota;
@@ -31,6 +33,8 @@ final class ConnectionStore implements RequestOrder.Host {
     /// Whether a request waited for a leader until its timeout. The requests behind it then fail at
     /// once, so that the timeouts do not add up.
     private boolean foundNoLeader;
+    /// The leader's time for the last sequence, until its replies are written.
+    private long sequenceMillis;
 
     ConnectionStore(RespPortState server, RespConnection connection, ClientWrites writes,
             ClientQuota quota) {
@@ -49,15 +53,34 @@ final class ConnectionStore implements RequestOrder.Host {
         return window;
     }
 
+    boolean isPaused() {
+        return server.node().pause().isActive();
+    }
+
+    /// Whether a started request may have reached the store, or is still being planned.
+    boolean mayHave(RespRequest request) {
+        var step = request.step();
+        return step == null || !step.isPaused() || step.runsByItself() || order.awaitsSequence();
+    }
+
     void onReplied(StoreStep step) {
         window.onReplied(step.windowKeys(), step.request.resultBytes);
         order.onReplied();
+        if (order.isIdle()) sequenceMillis = 0;
+    }
+
+    /// A replica gets outcomes before their entry sets its clock. With that clock alone, a TTL could
+    /// exceed the one that the client has just set.
+    long clusterMillis() {
+        return Math.max(server.store().clusterMillis(), sequenceMillis);
     }
 
     @Override
-    public boolean hasRoomFor(OrderedRequest.Kind kind, boolean isFirst) {
+    public boolean hasRoomFor(OrderedRequest next, boolean isFirst) {
+        if (next instanceof StoreStep step && step.isPaused()) return false;
         if (writes.isHeld() || (!isFirst && quota.isFull(writes.expectedBytes()))) return false;
-        return kind != OrderedRequest.Kind.READ || (window.hasRoom() && !connection.isClogged());
+        return next.kind() != OrderedRequest.Kind.READ
+                || (window.hasRoom() && !connection.isClogged());
     }
 
     /// Three rare features need each read to run on this node, between its neighbours. With
@@ -67,14 +90,22 @@ final class ConnectionStore implements RequestOrder.Host {
     public boolean allowsSequences() {
         var session = connection.session();
         return !session.tracking().sparesOwnWrites() && session.reads().touchKeys()
-                && !server.keyspaceEvents().reportsMisses() && !isLeaderless()
+                && !server.keyspaceEvents().reportsMisses() && !isLeaderless() && !isPaused()
                 && server.has(Capability.SEQUENCES);
+    }
+
+    @Override
+    public long randomId() {
+        return ThreadLocalRandom.current().nextLong();
     }
 
     @Override
     public void send(Sequence sequence, Consumer<Outcome> done) {
         write(sequence, RespRequest.TIMEOUT, outcome -> {
             noteOutcome(outcome);
+            if (outcome instanceof Outcome.Applied(Result.Performed steps, var _)
+                    && !steps.outcomes().isEmpty())
+                sequenceMillis = steps.clockMillis();
             done.accept(outcome);
             connection.activate();
         });

@@ -90,6 +90,8 @@ final class PendingRequests {
         if (request.command() == null || request.joinsTransaction()) return true;
         if (request.isExec()) return request.session().multi().isPlainWrite();
         var action = request.action();
+        if (action instanceof Action.RunsScript(var script))
+            return !script.loadsLocally(request.session(), request.arguments());
         return action instanceof Action.Immediate || action instanceof Action.Exclusive
                 ? request.is(ServedCommand.Trait.PIPELINED) || request.publishes()
                 : !request.blocks() && !LargePlans.takes(request);

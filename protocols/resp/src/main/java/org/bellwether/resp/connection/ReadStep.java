@@ -9,7 +9,6 @@ import org.bellwether.api.StoreRequest;
 /// A read of keys.
 final class ReadStep extends StoreStep implements PatientCaller {
     private final Read.Plain read;
-    private boolean runsByItself;
 
     ReadStep(RespRequest request, Read.Plain read) {
         super(request);
@@ -33,7 +32,7 @@ final class ReadStep extends StoreStep implements PatientCaller {
 
     @Override
     void run() {
-        runsByItself = true;
+
         request.renewTracking();
         connection().store().window().onStarted(windowKeys());
         connection().store().read(read, request.timeout(), this);
@@ -41,7 +40,7 @@ final class ReadStep extends StoreStep implements PatientCaller {
 
     @Override
     int windowKeys() {
-        return runsByItself ? request.keyCount() : 0;
+        return runsByItself() ? request.keyCount() : 0;
     }
 
     /// A Redis client chooses no timeout, so its large read waits for its turn.
@@ -53,6 +52,6 @@ final class ReadStep extends StoreStep implements PatientCaller {
 
     @Override
     public void accept(Outcome outcome) {
-        request.accept(outcome, !runsByItself);
+        request.accept(outcome, !runsByItself());
     }
 }

@@ -26,6 +26,11 @@ final class ReadingScriptStep extends StoreStep {
     }
 
     @Override
+    public boolean onlyReads() {
+        return true;
+    }
+
+    @Override
     public boolean isLocal() {
         return !request.session().reads().areLinearizable();
     }

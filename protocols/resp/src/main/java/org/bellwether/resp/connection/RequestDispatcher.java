@@ -27,7 +27,7 @@ final class RequestDispatcher {
         this.memory = session.connection().memory();
     }
 
-    /// Called when the request may run beside those that are running.
+    /// Called when the request may start behind those that have started.
     void start(RespRequest request) {
         // Before the request, because it may change the protocol.
         session.tracking().sendInvalidations();

@@ -125,7 +125,14 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         // As in Redis, a client may send commands and leave.
-        store.order().advance();
+        try {
+            store.order().advance();
+        } finally {
+            onClosed();
+        }
+    }
+
+    private void onClosed() {
         closed = true;
         dropUnsent();
         blocking.onClientGone();
@@ -473,7 +480,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         close();
     }
 
-    /// Closes the connection at once. Started requests continue, and their results are dropped.
+    /// Closes the connection at once. Requests that the store has continue without replies.
     public void close() {
         closed = true;
         dropUnsent();

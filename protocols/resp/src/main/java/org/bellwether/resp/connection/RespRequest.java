@@ -77,7 +77,7 @@ public final class RespRequest implements Consumer<Outcome> {
     LargeRequest large;
 
     /// ```
-    /// RECEIVED → RUNNING   the request may run beside the earlier ones of its connection
+    /// RECEIVED → RUNNING   the request is planned, and has its place behind the earlier ones
     /// RUNNING  → ANSWERED  the store or the command has answered; the reply waits for its turn
     /// RECEIVED → QUEUED    a transaction is open; its EXEC runs the command and replies for it
     /// ```

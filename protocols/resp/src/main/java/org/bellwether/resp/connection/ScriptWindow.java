@@ -21,7 +21,7 @@ public final class ScriptWindow {
     private static final long NEW_SCRIPT_MICROS_MIN = WINDOW_MICROS / 64;
     private static final int SLOTS = 64;
 
-    /// The estimates for the started scripts, in their order.
+    /// The estimates for the started scripts and transactions, in their order.
     private final Deque<Long> started = new ArrayDeque<>(0);
     private long startedMicros;
     private long newScriptMicros = NEW_SCRIPT_MICROS_MAX;
@@ -32,25 +32,33 @@ public final class ScriptWindow {
 
     /// One script can always start.
     boolean hasRoomFor(RespRequest next) {
-        return started.isEmpty() || !isLimited(next)
-                || startedMicros + microsOf(next.arguments()) <= WINDOW_MICROS;
+        if (startedMicros == 0) return true;
+        long micros = microsOf(next);
+        return micros == 0 || startedMicros + micros <= WINDOW_MICROS;
     }
 
     void onStarted(RespRequest request) {
-        if (!(request.action() instanceof Action.RunsScript)) return;
-        long micros = isLimited(request) ? microsOf(request.arguments()) : 0;
-        started.addLast(micros);
-        startedMicros += micros;
+        if (!request.hasEffectsInReply()) return;
+        started.addLast(microsOf(request));
+        startedMicros += started.getLast();
     }
 
     void onEnded(RespRequest request) {
-        if (request.action() instanceof Action.RunsScript) startedMicros -= started.removeFirst();
+        if (request.hasEffectsInReply()) startedMicros -= started.removeFirst();
     }
 
     /// An older leader reports no times, and stops a script after about 40 ms.
-    private static boolean isLimited(RespRequest request) {
+    private long microsOf(RespRequest request) {
+        if (request.isExec()) {
+            long micros = 0;
+            for (var queued : request.session().multi().queued())
+                micros += microsOf(queued);
+            return micros;
+        }
         return request.action() instanceof Action.RunsScript
-                && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store());
+                && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store())
+                        ? microsOf(request.arguments())
+                        : 0;
     }
 
     /// Takes the time for which a script has run.

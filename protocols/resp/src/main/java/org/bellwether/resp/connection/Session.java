@@ -108,7 +108,7 @@ public final class Session implements CommandContext {
 
     @Override
     public long clusterMillis() {
-        return server.store().clusterMillis();
+        return connection.store().clusterMillis();
     }
 
     @Override

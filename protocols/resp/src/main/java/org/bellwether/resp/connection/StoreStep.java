@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class StoreStep implements OrderedRequest, ReadCaller
         permits ReadStep, WriteStep, ReadingScriptStep, MessageStep {
     final RespRequest request;
+    private final boolean isAllowedInPause;
+    private boolean runsByItself;
 
     StoreStep(RespRequest request) {
         this.request = request;
+        this.isAllowedInPause = connection().store().isPaused();
     }
 
     /// Runs the step by itself.
@@ -25,6 +28,7 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller
 
     @Override
     public final void start() {
+        runsByItself = true;
         request.setStarted(request.session().server().turnNanos());
         try {
             run();
@@ -44,14 +48,25 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller
     @Override
     public long sequenceBytes() {
         var step = inSequence();
+        // An invalid step would make the store refuse the whole sequence.
         return Sequence.mayContain(step)
-                ? Math.max(request.bytes(), step.bytes())
-                : Integer.MAX_VALUE;
+                && step.check(request.session().server().store().writeLimits()) == null
+                        ? Math.max(request.bytes(), step.bytes())
+                        : Integer.MAX_VALUE;
     }
 
     @Override
     public boolean mayPublish() {
         return false;
+    }
+
+    final boolean runsByItself() {
+        return runsByItself;
+    }
+
+    /// Whether `CLIENT PAUSE` came after the request had started, and holds it back here.
+    final boolean isPaused() {
+        return connection().store().isPaused() && !isAllowedInPause && !onlyReads();
     }
 
     /// Returns the number of keys that the step has in the [ReadWindow].

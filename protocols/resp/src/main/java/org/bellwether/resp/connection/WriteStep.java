@@ -36,8 +36,7 @@ final class WriteStep extends StoreStep {
 
     @Override
     public boolean mayPublish() {
-        return command instanceof Command.Program
-                || request.session().server().keyspaceEvents().areEnabled();
+        return command instanceof Command.Program;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.bellwether.resp.scripts;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,7 +45,8 @@ public final class ClientScript implements PoppingScript {
     private final Set<Bytes> sentTexts = new HashSet<>();
     private List<ScriptOutput.CallReply> replies = List.of();
     private int repliesWritten;
-    private boolean hasScript;
+    /// The name and the first argument of each command that runs a script.
+    private final List<Arguments> scriptCalls = new ArrayList<>(1);
     private final boolean runsAsWrite;
 
     public ClientScript(Session session, NodeScripts scripts, List<WatchedKey> watches) {
@@ -63,7 +65,7 @@ public final class ClientScript implements PoppingScript {
         var action = request.action();
         if (action instanceof Action.RunsScript(EvalCommand command)) {
             calls.add(scriptCall(command, arguments));
-            hasScript = true;
+            scriptCalls.add(arguments.head(2));
         } else if (action instanceof Action.Reads || action instanceof Action.Writes
                 || request.scans()
                 || Capability.LOGGED_MESSAGES.isIn(store) && request.publishes()) {
@@ -140,8 +142,9 @@ public final class ClientScript implements PoppingScript {
             case ScriptOutput.Timed(var time, var before, var after, var inner) -> {
                 if (inner instanceof ScriptOutput.Finished)
                     session.tracking().onOwnRevisions(before, after);
-                if (hasScript && calls.size() == 1)
-                    session.connection().scriptWindow().onRan(calls.getFirst().arguments(), time);
+                var share = Duration.ofNanos(time.toNanos() / Math.max(1, scriptCalls.size()));
+                for (var call : scriptCalls)
+                    session.connection().scriptWindow().onRan(call, share);
                 return accept(inner, out);
             }
             case ScriptOutput.Finished(var all, var _, var _) when all.size() != calls.size() ->
@@ -155,7 +158,7 @@ public final class ClientScript implements PoppingScript {
             case ScriptOutput.WatchFailed() -> out.nullArray();
             case ScriptOutput.Stopped(var error) -> {
                 report(error.replaceAll("[^ -~]", "?"));
-                out.error(hasScript || runsAsWrite ? error : error + NO_SCRIPT);
+                out.error(!scriptCalls.isEmpty() || runsAsWrite ? error : error + NO_SCRIPT);
             }
         }
         return false;

@@ -42,6 +42,12 @@ record EvalCommand(NodeScripts scripts, Source source,
         return flags != null && flags.contains(ScriptFlag.NO_WRITES);
     }
 
+    @Override
+    public boolean loadsLocally(Session session, Arguments arguments) {
+        return source == Source.TEXT && onlyReads(session, arguments)
+                && scripts.find(session.server().store(), Script.sha1(arguments.raw(1))) == null;
+    }
+
     private @Nullable Set<ScriptFlag> flags(KeyValueStore store, Arguments arguments) {
         return switch (source) {
             case TEXT -> {

@@ -65,8 +65,8 @@ public final class SentForward extends SentRequest {
     /// Ends the wait of the writes without a receipt, once no more receipts can follow.
     ///
     /// @param firstRepeated the writes before this index were overtaken by one that has a result.
-    ///                      To run them now would change their order. A sequence has no later
-    ///                      write of its own client behind it, so it always runs again
+    ///                      To run them now would change their order. A sequence without a receipt
+    ///                      was not overtaken by its own client, so it always runs again
     void settle(int firstRepeated) {
         for (int i = 0; i < callers.size(); i++) {
             var write = callers.get(i);

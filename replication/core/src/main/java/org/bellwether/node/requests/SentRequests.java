@@ -95,7 +95,7 @@ public final class SentRequests {
             if (answer.outcome() instanceof Outcome.NotLeader) {
                 forward.sender.onRefused(write);
             } else if (answer.outcome() instanceof Outcome.Unknown(var why)) {
-                // The leader has dropped the reply. That of a sequence always fits its receipt.
+                // The leader has dropped the reply. That of a sequence is made to fit its receipt.
                 if (write.command.isSequence && forward.whyNoProof == null) continue;
                 unknown.answer(write,
                         Objects.requireNonNullElse(forward.whyNoProof, Cause.LARGE_REPLY), why);

@@ -2,6 +2,8 @@ package org.bellwether.node.requests;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -17,20 +19,21 @@ import org.bellwether.fields.OutcomeFields;
 import org.bellwether.request.RequestDescription;
 import org.jspecify.annotations.Nullable;
 
-/// The receipt of a [Sequence], without the values that it has read (ADR 35). They would fill the
+/// The receipt of a [Sequence], without the values that it has read (ADR 13). They would fill the
 /// log and the backups with copies of stored data.
 ///
 /// The client's node reads a receipt just after it has applied its entry, so it can repeat a read
 /// on that state. The leader tries the same at the end of the entry, and leaves out each result
-/// that comes out equal. A value remains only if its own entry changes it, or if a script returns
-/// it. A checksum proves that the client gets the leader's results.
+/// that comes out equal. A value remains if its own entry changes it, if a script returns it, or if
+/// the entry's second reads take too long. A checksum proves that the client gets the leader's
+/// results.
 public final class SequenceReceipt {
     /// The outcome follows.
     private static final int WHOLE = 0;
     /// Repeat the read.
     private static final int REPEATED = 1;
-    /// The outcome follows without the key's value, as after a change of only its expiry time.
-    private static final int WITHOUT_VALUE = 2;
+    /// The outcome follows without the keys' values, as after a change of only an expiry time.
+    private static final int WITHOUT_VALUES = 2;
     /// The steps of a transaction follow, each in one of these forms.
     private static final int BY_STEPS = 3;
     /// Smaller values are not worth a second read.
@@ -55,7 +58,8 @@ public final class SequenceReceipt {
     /// @param outcome of a sequence that has changed something
     public static Bytes encode(Sequence sequence, Outcome.Applied outcome, StateAfterEntry state) {
         var performed = (Result.Performed) outcome.result();
-        var out = new FieldWriter(256).i64(outcome.at().number()).bool(performed.declinesNext());
+        var out = new FieldWriter(256).i64(outcome.at().number()).bool(performed.declinesNext())
+                .i64(performed.clockMillis());
         var receipt = new SequenceReceipt(state);
         receipt.writeAll(out, sequence.steps(), performed.outcomes());
         return Bytes.wrap(out.i32((int) receipt.checksum.getValue()).toBytes());
@@ -67,10 +71,12 @@ public final class SequenceReceipt {
     static @Nullable Outcome decode(Sequence sequence, FieldReader in, StateAfterEntry state) {
         var at = in.revision();
         boolean declinesNext = in.bool();
+        long clockMillis = in.i64();
         var receipt = new SequenceReceipt(state);
         var outcomes = receipt.readAll(in, sequence.steps());
         return in.i32() == (int) receipt.checksum.getValue()
-                ? new Outcome.Applied(new Result.Performed(outcomes, declinesNext, true), at)
+                ? new Outcome.Applied(
+                        new Result.Performed(outcomes, declinesNext, true, clockMillis), at)
                 : null;
     }
 
@@ -97,9 +103,10 @@ public final class SequenceReceipt {
         if (result.equals(resultOf(step))) {
             out.u8(REPEATED).i64(outcome.at().number());
         } else {
-            var row = rowIn(result);
-            if (row == null || !row.value().equals(valueOfKey(step))) return false;
-            OutcomeFields.write(out.u8(WITHOUT_VALUE), withValue(outcome, Bytes.EMPTY));
+            var rest = withValues(outcome, _ -> Bytes.EMPTY);
+            if (rest.valueBytes() > 0 || !withValues(rest, valuesOf(step)).equals(outcome))
+                return false;
+            OutcomeFields.write(out.u8(WITHOUT_VALUES), rest);
         }
         addToChecksum(outcome);
         return true;
@@ -118,8 +125,8 @@ public final class SequenceReceipt {
     private Outcome read(FieldReader in, StoreRequest step) {
         int form = in.u8();
         if (form == WHOLE) return OutcomeFields.read(in);
-        if (form == WITHOUT_VALUE && OutcomeFields.read(in) instanceof Outcome.Applied rest)
-            return addToChecksum(withValue(rest, valueOfKey(step)));
+        if (form == WITHOUT_VALUES && OutcomeFields.read(in) instanceof Outcome.Applied rest)
+            return addToChecksum(withValues(rest, valuesOf(step)));
         var at = in.revision();
         if (form == REPEATED) return addToChecksum(new Outcome.Applied(resultOf(step), at));
         if (form == BY_STEPS && step instanceof Command.Transaction transaction)
@@ -140,24 +147,33 @@ public final class SequenceReceipt {
                 : Result.Absent.ABSENT;
     }
 
-    /// Returns the value of a step's only key; empty if it has none.
-    private Bytes valueOfKey(StoreRequest step) {
+    /// Returns the value of each key of a step, by its index; empty if it has none.
+    private IntFunction<Bytes> valuesOf(StoreRequest step) {
         int database = RequestDescription.of(step).parts().getFirst().database();
-        var get = new Read.InDatabase(database, new Read.Get(step.keys().getFirst()));
-        return resultOf(get) instanceof Result.Found(var row) ? row.value() : Bytes.EMPTY;
+        var keys = step.keys();
+        return index -> {
+            var get = new Read.InDatabase(database, new Read.Get(keys.get(index)));
+            return resultOf(get) instanceof Result.Found(var row) ? row.value() : Bytes.EMPTY;
+        };
     }
 
-    private static @Nullable Versioned rowIn(Result result) {
-        if (result instanceof Result.Found(var row)) return row;
-        return result instanceof Result.Before before ? before.value() : null;
+    private static Outcome.Applied withValues(Outcome.Applied outcome, IntFunction<Bytes> values) {
+        return new Outcome.Applied(withValues(outcome.result(), 0, values), outcome.at());
     }
 
-    private static Outcome withValue(Outcome.Applied outcome, Bytes value) {
-        var old = rowIn(outcome.result());
-        if (old == null) throw new IllegalArgumentException("a result without a value");
-        var row = new Versioned(value, old.created(), old.modified(), old.version(), old.expires());
-        return new Outcome.Applied(outcome.result() instanceof Result.Found
-                ? new Result.Found(row)
-                : new Result.Before(row), outcome.at());
+    /// @param index of the result's key
+    private static Result withValues(Result result, int index, IntFunction<Bytes> values) {
+        if (result instanceof Result.Found(var row))
+            return new Result.Found(withValue(row, values.apply(index)));
+        if (result instanceof Result.Before(var row) && row != null)
+            return new Result.Before(withValue(row, values.apply(index)));
+        return result instanceof Result.Batch(var results)
+                ? new Result.Batch(IntStream.range(0, results.size())
+                        .mapToObj(i -> withValues(results.get(i), i, values)).toList())
+                : result;
+    }
+
+    private static Versioned withValue(Versioned row, Bytes value) {
+        return new Versioned(value, row.created(), row.modified(), row.version(), row.expires());
     }
 }

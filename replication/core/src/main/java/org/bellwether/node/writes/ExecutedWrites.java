@@ -1,9 +1,9 @@
 package org.bellwether.node.writes;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
@@ -24,7 +24,7 @@ final class ExecutedWrites {
     private final List<Outcome> outcomes;
     private long receiptBytes;
     /// By the index of the write.
-    private Map<Integer, Bytes> shortReceipts = Map.of();
+    private final Map<Integer, Bytes> shortReceipts = new TreeMap<>();
 
     ExecutedWrites() {
         this(new ArrayList<>(), new ArrayList<>());
@@ -65,7 +65,7 @@ final class ExecutedWrites {
             if (!write.command.isSequence || !ReceiptWriter.needsReceipt(write, outcomes.get(i))
                     || !(outcomes.get(i) instanceof Outcome.Applied applied))
                 continue;
-            if (shortReceipts.isEmpty()) shortReceipts = new HashMap<>();
+
             shortReceipts.put(i, SequenceReceipt.encode((Sequence) write.command.decode(calls),
                     applied, entry::readAtEnd));
         }

@@ -50,8 +50,8 @@ final class ReceiptWriter {
         return shareBytes;
     }
 
-    /// A sequence that has changed nothing can run again at any time, because its client sends
-    /// nothing behind it.
+    /// A sequence that has changed nothing can run again at any time, because nothing of its client
+    /// runs behind it.
     static boolean needsReceipt(PendingWrite write, Outcome outcome) {
         return write.id.wantsReceipt()
                 && !(outcome instanceof Outcome.Applied(Result.Performed steps, var _)

@@ -1,6 +1,9 @@
 package org.bellwether.node.writes;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -15,16 +18,25 @@ import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.transport.PeerCodec;
 import org.jspecify.annotations.Nullable;
 
-/// Performs the steps of a [Sequence] in the leader's open entry (ADR 35). It handles only the easy
+/// Performs the steps of a [Sequence] in the leader's open entry (ADR 13). It handles only the easy
 /// case: a step that is slow or large, or lacks space, is taken back and *declined*. Its node then
-/// sends it by itself.
+/// sends it by itself. It lives for one term.
+///
+/// A sequence that follows another runs only if that one is complete and has changed something. Its
+/// entry and its receipt then come first in the log, so it can never run again behind this one.
 final class SequenceExecutor {
     private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
+    /// To forget a sequence is safe: the one behind it is sent again.
+    private static final int COMPLETED_MAX = 4_096;
+    private static final Result.Performed NOT_NEXT = new Result.Performed(List.of(), false, false,
+            0);
 
     private final WriteParts parts;
     private final AppendedWrites appended;
     private final SpaceCheck space;
     private final int outcomeBytesMax;
+    /// The IDs of the recent sequences that another may follow, the oldest first.
+    private final SequencedSet<Long> completed = new LinkedHashSet<>();
 
     /// @param outcomeBytesMax the size that fits into a receipt
     SequenceExecutor(WriteParts parts, AppendedWrites appended, SpaceCheck space,
@@ -35,9 +47,25 @@ final class SequenceExecutor {
         this.outcomeBytesMax = outcomeBytesMax;
     }
 
-    /// Performs steps until one is declined, or until the turn, the entry or the reply is full.
     Result.Performed perform(OpenEntry entry, PendingWrite write, Sequence sequence) {
+        if (sequence.after() != Sequence.NO_ID && !completed.remove(sequence.after())
+                && parts.safeguards().checksPredecessors())
+            return NOT_NEXT;
         if (!space.hasRoom()) return Result.Performed.NOTHING;
+        var performed = performSteps(entry, write, sequence);
+        if (performed.hasChanged() && performed.outcomes().size() == sequence.steps().size())
+            completed.add(sequence.id());
+        if (completed.size() > COMPLETED_MAX) completed.removeFirst();
+        return performed;
+    }
+
+    /// Called if the last entry may never reach the log.
+    void forgetCompleted() {
+        completed.clear();
+    }
+
+    /// Performs steps until one is declined, or until the turn, the entry or the reply is full.
+    private Result.Performed performSteps(OpenEntry entry, PendingWrite write, Sequence sequence) {
         var outcomes = new ArrayList<Outcome>(sequence.steps().size());
         long began = parts.loop().nanoTime();
         long bytesBefore = entry.bytes();
@@ -57,7 +85,8 @@ final class SequenceExecutor {
             roomBytes -= bytes;
             if (entry.isFull() || parts.loop().nanoTime() - began >= TURN_NANOS) break;
         }
-        return new Result.Performed(outcomes, declinesNext, entry.bytes() > bytesBefore);
+        return new Result.Performed(outcomes, declinesNext, entry.bytes() > bytesBefore,
+                entry.clockMillis());
     }
 
     /// Returns null to decline the step.

@@ -292,6 +292,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         executed.shortenReceipts(entry, machine.calls());
         var finished = entry.finish();
         if (entry.needsPieces() || !receipts.fitBeside(finished.bytes(), executed)) {
+            sequences.forgetCompleted();
             state = new AppendingPieces(
                     new PiecedEntry(finished, executed, entry.hasOnlyRemoved()));
             busyTime.skipTo(loop.nanoTime());
@@ -511,5 +512,6 @@ final class WriteExecutor implements EntryMaker, Execution {
         log.dropLayers(raft.last().index());
         leases.restart();
         receipts.dropAll();
+        sequences.forgetCompleted();
     }
 }

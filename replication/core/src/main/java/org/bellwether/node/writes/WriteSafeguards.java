@@ -54,6 +54,11 @@ public class WriteSafeguards {
         return true;
     }
 
+    /// Whether a sequence runs only after all of the one that it follows.
+    public boolean checksPredecessors() {
+        return true;
+    }
+
     /// Returns the last entry that can have a fenced write, whether it is committed yet or not.
     public Position endOfFence(Raft raft) {
         return raft.last();
