@@ -1,6 +1,7 @@
 package org.bellwether.resp;
 
 import static org.bellwether.node.LocalCluster.await;
+import static org.bellwether.resp.RespCluster.assertHears;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,14 +9,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
@@ -23,18 +21,11 @@ import org.bellwether.api.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Read;
-import org.bellwether.frontend.connections.SocketLoops;
-import org.bellwether.frontend.loop.EventLoops;
-import org.bellwether.frontend.security.ClusterSecurity;
-import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.LocalCluster;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.node.loop.ThreadLoop;
-import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.resp.config.RespConfig;
-import org.bellwether.resp.connection.RespNode;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,10 +44,7 @@ class SeveralNodesTest {
     private static final String ELECTS = "elects";
     private static final String PUBLISH_IN_LOG = "redis.call('publish', 'news', 'logged')";
 
-    private final EventLoops loops = EventLoops.open("resp-test", 1);
-    private final Map<RunningNode, Address> addresses = new HashMap<>();
-    private final List<RespServer> servers = new ArrayList<>();
-    private final List<RespClient> clients = new ArrayList<>();
+    private RespCluster ports;
     private LocalCluster cluster;
     private RunningNode leader;
     private RunningNode replica;
@@ -67,57 +55,20 @@ class SeveralNodesTest {
         var config = test.getTags().contains(ELECTS) ? ClusterConfig.DEFAULT : LocalCluster.STEADY;
         var compactsEarly = new MaintenanceConfig(256 << 10, Duration.ofMillis(200), 0,
                 Duration.ZERO, 64 << 20, Duration.ofSeconds(1), 64 << 10, 0);
-        cluster = new LocalCluster(dir, RedisCommands.ALL, 3, config, compactsEarly,
-                RulesVersion.NEWEST, _ -> new ThreadLoop(loops.next()));
-        cluster.awaitReady();
-        for (var node : cluster.nodes()) {
-            await("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
-            openPort(node);
-        }
+        ports = new RespCluster(dir, config, compactsEarly, RulesVersion.NEWEST);
+        cluster = ports.cluster;
         leader = cluster.leader();
         replica = cluster.replica();
         client = connect(leader);
     }
 
-    private void openPort(RunningNode node) throws IOException {
-        var store = node.node.store();
-        var scripts = new RespScripts(store, ClusterSecurity.alwaysOpen(loops.next()));
-        var backend = new RespBackend(new RespNode(store, store, store, loops.next()), scripts);
-        backend.node().setRedelivery(node.node.redelivery());
-        servers.add(new RespServer(backend, "test", RespConfig.DEFAULT));
-        loops.next().execute(() -> {
-            node.node.runScripts(scripts);
-            node.node.onTick(_ -> backend.node().onTick());
-            backend.start();
-        });
-        addresses.put(node,
-                servers.getLast().bind(new Address("127.0.0.1", 0),
-                        loops.openSockets(SocketLoops.count())));
-    }
-
     @AfterEach
     void stop() throws Exception {
-        for (var each : clients)
-            each.close();
-        CompletableFuture.runAsync(() -> servers.forEach(RespServer::close), loops.next()).join();
-        cluster.close();
-        loops.close();
+        ports.close();
     }
 
     private RespClient connect(RunningNode node) throws IOException {
-        clients.add(new RespClient(Objects.requireNonNull(addresses.get(node))));
-        return clients.getLast();
-    }
-
-    private RespClient subscribe(RunningNode node, String channel) throws IOException {
-        var subscriber = connect(node);
-        assertEquals(List.of("subscribe", channel, 1L), subscriber.say("SUBSCRIBE " + channel));
-        return subscriber;
-    }
-
-    private static void assertHears(RespClient subscriber, String... messages) throws IOException {
-        for (var message : messages)
-            assertEquals(List.of("message", "news", message), subscriber.read());
+        return ports.connect(node);
     }
 
     private void holdBackLog(boolean holds) {
@@ -127,9 +78,9 @@ class SeveralNodesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLostMessageDisconnectsTheSubscribersOfItsNode(boolean isFollowed) throws IOException {
-        var far = subscribe(replica, "news");
-        var near = subscribe(leader, "news");
-        var ofSentinel = subscribe(replica, "+switch-master");
+        var far = ports.subscribe(replica, "news");
+        var near = ports.subscribe(leader, "news");
+        var ofSentinel = ports.subscribe(replica, "+switch-master");
         replica.transport.dropsReceived = each -> each instanceof PeerMessage.Published published
                 && Bytes.wrap(published.message()).equals(Bytes.utf8("lost"));
         client.say("PUBLISH news first");
@@ -140,7 +91,7 @@ class SeveralNodesTest {
         assertHears(near, "first", "lost");
         assertEquals(List.of("pong", ""), ofSentinel.say("PING"));
 
-        var again = subscribe(replica, "news");
+        var again = ports.subscribe(replica, "news");
         client.say("PUBLISH news later");
         assertHears(again, "later");
     }
@@ -150,7 +101,7 @@ class SeveralNodesTest {
     void aDisconnectedSubscriberCountsAsAFailureForRedelivery() throws IOException {
         client.say("CONFIG SET redeliver-prefixes jobs");
         client.say("RPUSH jobs one");
-        var subscriber = subscribe(replica, "news");
+        var subscriber = ports.subscribe(replica, "news");
         var worker = connect(replica);
         assertEquals("one", worker.say("RPOP jobs"));
         replica.transport.dropsReceived = PeerMessage.Published.class::isInstance;
@@ -250,7 +201,7 @@ class SeveralNodesTest {
         replicas.getFirst().stop();
         cluster.start(replicas.getFirst().self);
         await("a lasting quorum", () -> !CompletableFuture
-                .supplyAsync(leader.node.redelivery().stops()::endsQuorum, loops.next()).join());
+                .supplyAsync(leader.node.redelivery().stops()::endsQuorum, ports.loop()).join());
     }
 
     @Test
@@ -272,7 +223,7 @@ class SeveralNodesTest {
         for (var node : cluster.nodes())
             if (!node.equals(replica)) prepareToStop(node, Duration.ZERO);
         await("an ending quorum", () -> CompletableFuture
-                .supplyAsync(replica.node.redelivery().stops()::endsQuorum, loops.next()).join());
+                .supplyAsync(replica.node.redelivery().stops()::endsQuorum, ports.loop()).join());
     }
 
     /// A busy node always has a running script, and each may turn out to be a pop.
@@ -316,9 +267,9 @@ class SeveralNodesTest {
         for (int round = 0; round < 3; round++) {
             replica.stop();
             replica = cluster.start(replica.self);
-            openPort(replica);
+            ports.openPort(replica);
             await("a message of the leader", () -> replica.view().leader() != null);
-            var subscriber = subscribe(replica, "news");
+            var subscriber = ports.subscribe(replica, "news");
             client.say("PUBLISH news new");
             assertHears(subscriber, "new");
         }
@@ -329,7 +280,7 @@ class SeveralNodesTest {
         leader.transport.dropsReceived = PeerMessage.Consensus.class::isInstance;
         await("a delay",
                 () -> Objects.requireNonNull(leader.view().staleness()).toMillis() > 1_200);
-        var subscriber = subscribe(leader, "news");
+        var subscriber = ports.subscribe(leader, "news");
         client.send("EVAL", PUBLISH_IN_LOG, "0");
         leader.transport.dropsReceived = _ -> false;
         assertHears(subscriber, "logged");
@@ -337,11 +288,11 @@ class SeveralNodesTest {
 
     @Test
     void aSnapshotDisconnectsSubscribers() throws IOException {
-        var subscriber = subscribe(replica, "news");
+        var subscriber = ports.subscribe(replica, "news");
         replica.transport.isolated = true;
         client.eval(PUBLISH_IN_LOG);
         long index = leader.view().appliedIndex();
-        while (CompletableFuture.supplyAsync(() -> leader.node.raft().base().index(), loops.next())
+        while (CompletableFuture.supplyAsync(() -> leader.node.raft().base().index(), ports.loop())
                 .join() <= index)
             client.say("SET filler " + "v".repeat(100_000));
         replica.transport.isolated = false;
@@ -351,21 +302,21 @@ class SeveralNodesTest {
 
     @Test
     void aSubscriberThatMovesToANodeThatIsBehindHearsNothingTwice() throws Exception {
-        var before = subscribe(leader, "news");
+        var before = ports.subscribe(leader, "news");
         replica.stop();
         client.eval(PUBLISH_IN_LOG);
         assertHears(before, "logged");
 
         leader.transport.isolated = true;
         var restarted = cluster.start(replica.self);
-        openPort(restarted);
+        ports.openPort(restarted);
         var sent = new CopyOnWriteArrayList<PeerMessage>();
         restarted.transport.sendFilter = message -> {
             sent.add(message);
             return Optional.of(message);
         };
-        var moved = subscribe(restarted, "news");
-        var unaffected = subscribe(restarted, "other");
+        var moved = ports.subscribe(restarted, "news");
+        var unaffected = ports.subscribe(restarted, "other");
         leader.transport.isolated = false;
         moved.assertEnded();
         cluster.awaitReady();
@@ -382,7 +333,7 @@ class SeveralNodesTest {
                 .findFirst().orElseThrow());
         var subscribers = new ArrayList<RespClient>();
         for (var node : cluster.nodes())
-            subscribers.add(subscribe(node, "news"));
+            subscribers.add(ports.subscribe(node, "news"));
         holdBackLog(true);
         publisher.eval(PUBLISH_IN_LOG);
         publisher.say("PUBLISH news plain");
@@ -422,7 +373,7 @@ class SeveralNodesTest {
     void manyKeysCommandsEndNoListingOfAnotherClient() throws IOException {
         client.eval("for i = 1, 9000 do redis.call('set', 'm' .. i, 1) end");
         var listing = new CompletableFuture<Listing>();
-        loops.next().execute(() -> leader.node.store().list(Bytes.EMPTY, Consistency.LOCAL,
+        ports.loop().execute(() -> leader.node.store().list(Bytes.EMPTY, Consistency.LOCAL,
                 LocalCluster.TIMEOUT, listing::complete,
                 refused -> listing.completeExceptionally(new OutcomeException(refused))));
         var idle = listing.join();
@@ -436,7 +387,7 @@ class SeveralNodesTest {
                 client.say("INCR n");
             assertEquals(List.of("m9000"), lister.read());
         }
-        assertTrue(CompletableFuture.supplyAsync(idle::isOpen, loops.next()).join());
+        assertTrue(CompletableFuture.supplyAsync(idle::isOpen, ports.loop()).join());
     }
 
     @Test
