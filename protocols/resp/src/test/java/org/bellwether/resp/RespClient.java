@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import org.bellwether.api.Address;
 
 /// A client that sends exactly the given bytes and reads replies one by one.
@@ -16,7 +18,7 @@ public final class RespClient implements AutoCloseable {
     private final InputStream in;
     private final RespReader reader;
 
-    RespClient(Address address) throws IOException {
+    public RespClient(Address address) throws IOException {
         this(new Socket(InetAddress.getByName(address.host()), address.port()));
     }
 
@@ -43,6 +45,23 @@ public final class RespClient implements AutoCloseable {
         return send(line.split(" ", -1));
     }
 
+    /// Sends requests in one write. Semicolons separate the requests, and spaces their words.
+    RespClient lines(String pipeline) throws IOException {
+        var bytes = new StringBuilder();
+        for (var line : split(pipeline))
+            bytes.append(request(line.split(" ", -1)));
+        return raw(bytes.toString());
+    }
+
+    /// Sends [#lines], and returns a reply for each.
+    List<Object> sayAll(String pipeline) throws IOException {
+        return lines(pipeline).read(split(pipeline).size());
+    }
+
+    static List<String> split(String pipeline) {
+        return List.of(pipeline.split("; ?", 0));
+    }
+
     static String request(String... words) {
         var request = new StringBuilder("*" + words.length + "\r\n");
         for (var word : words) {
@@ -67,6 +86,13 @@ public final class RespClient implements AutoCloseable {
 
     public Object read() throws IOException {
         return reader.read();
+    }
+
+    List<Object> read(int count) throws IOException {
+        var replies = new ArrayList<Object>();
+        while (replies.size() < count)
+            replies.add(read());
+        return replies;
     }
 
     /// Whether a reply has begun to arrive.
