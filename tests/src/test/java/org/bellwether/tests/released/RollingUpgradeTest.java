@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.resp.MixedPipeline;
+import org.bellwether.resp.RealRedis;
+import org.bellwether.resp.RespClient;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.PlainClient;
@@ -41,6 +45,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -162,6 +167,35 @@ class RollingUpgradeTest {
         upgrade();
         NODES.forEach(this::checkKeys);
         NODES.forEach(application::writeAndCheck);
+        Typed.run(Exit.OK, "verify", "--node", http(1), "--timeout", "30s");
+    }
+
+    /// Node 1 stays at 0.4.0, first as the leader and then as a replica.
+    @Test
+    @EnabledIf("org.bellwether.resp.RealRedis#hasVersion7")
+    void mixedPipelinesGiveTheRepliesOfRedisDuringAnUpgrade() throws IOException {
+        create(OldRelease.V0_4_0);
+        restart(2, BellProcess::start);
+        restart(3, BellProcess::start);
+        try (var redis = new RealRedis(dir); var theirs = redis.connect()) {
+            for (int leader : List.of(1, 2)) {
+                transferTo(leader);
+                comparePipelines(theirs);
+            }
+            restart(1, BellProcess::start);
+            upgrade();
+            comparePipelines(theirs);
+        }
+    }
+
+    private void comparePipelines(RespClient redis) throws IOException {
+        for (int node : NODES) {
+            checkKeys(node);
+            try (var client = new RespClient(address(node, 2))) {
+                for (int i = 0; i < 30; i++)
+                    MixedPipeline.assertSameReplies(100L * node + i, client, redis);
+            }
+        }
         Typed.run(Exit.OK, "verify", "--node", http(1), "--timeout", "30s");
     }
 
