@@ -1,0 +1,317 @@
+package org.bellwether.resp;
+
+import static org.bellwether.node.LocalCluster.await;
+import static org.bellwether.resp.RespCluster.assertHears;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.raft.Message;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What the mixed pipeline of one connection puts into the log, and how it passes the hard cases.
+@Timeout(120)
+class SharedCommitsTest {
+    private static final String BIG = "b".repeat(10_000);
+    private static final String INCR_SCRIPT = "EVAL return(redis.call('incr','n')) 0";
+    private static final List<String> SHAPES = List.of("SET k v; GET k", "INCR n; GET other",
+            "INCR n; PING", "INCR n; NOSUCH", "INCR n; PUBLISH news m",
+            "SELECT 1; INCR n; SELECT 0; GET n", "MULTI; INCR n; EXPIRE n 900; EXEC",
+            "MULTI; INCR n; GET n; EXEC; GET k", "SET k v; GETDEL k", "INCR n; GETEX n EX 900",
+            "HINCRBY h f 1; HGETALL h", "RPUSH l v; LLEN l; LPOP l", INCR_SCRIPT + "; GET n",
+            INCR_SCRIPT + "; PUBLISH news m", "MULTI; INCR n; PUBLISH news m; EXEC",
+            "INCR n; EVAL_RO return(redis.call('get','n')) 0");
+    private static final List<String> CACHE_SHAPES = List.of("GET big; INCR n",
+            "GET big; EXPIRE big 900", "GETEX big EX 900", "MGET big missing big; INCR n",
+            "HGETALL hash; INCR n", "HGETALL hash; EXPIRE hash 900", "MGET big; EXPIRE big 900",
+            "MULTI; GET big; HGETALL hash; INCR n; EXEC", "MULTI; GET big; EXPIRE big 900; EXEC",
+            "SELECT 1; GET big; EXPIRE big 900; SELECT 0");
+    private static final String FILL_CACHE = "SELECT 1; SET big 1" + BIG + "; SELECT 0; SET big "
+            + BIG + "; HSET hash f " + BIG + "; SET n 0";
+
+    /// The size of each entry that the leader has sent, by its index.
+    private final Map<Long, Integer> entryBytes = new ConcurrentHashMap<>();
+    private RespCluster ports;
+    private RunningNode leader;
+    private RunningNode replica;
+    private RespClient admin;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        ports = new RespCluster(dir, RulesVersion.NEWEST);
+        leader = ports.cluster.leader();
+        replica = ports.cluster.replica();
+        admin = ports.connect(leader);
+        leader.transport.sendFilter = message -> {
+            if (message instanceof PeerMessage.Consensus(Message.Append append))
+                append.entries().forEach(entry -> entryBytes.put(entry.index(), entry.bytes()));
+            return Optional.of(message);
+        };
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        ports.close();
+    }
+
+    private static String repeat(int count, String shape) {
+        return (shape + "; ").repeat(count);
+    }
+
+    private long lastIndex() {
+        return CompletableFuture.supplyAsync(() -> leader.node.raft().last().index(), ports.loop())
+                .join();
+    }
+
+    /// Returns the sizes of the entries that the pipeline adds to the log.
+    private IntStream entriesOf(RespClient client, String pipeline) throws IOException {
+        long before = lastIndex();
+        for (var reply : client.sayAll(pipeline))
+            assertFalse(reply.toString().matches("-(?!ERR unknown command).*"), reply::toString);
+        return entryBytes.entrySet().stream().filter(entry -> entry.getKey() > before)
+                .mapToInt(Map.Entry::getValue);
+    }
+
+    /// The leader stops a sequence when its turn is over, so a busy machine needs several attempts.
+    private static Executable atBest(long limit, String what, Callable<Number> measurement) {
+        return () -> {
+            long best = Long.MAX_VALUE;
+            for (int i = 0; i < 20 && best > limit; i++)
+                best = Math.min(best, measurement.call().longValue());
+            assertTrue(best <= limit, what + ": " + best + " exceeds " + limit);
+        };
+    }
+
+    private void holdCommits(boolean holds) {
+        leader.transport.dropsReceived = each -> holds && each instanceof PeerMessage.Consensus;
+    }
+
+    private static void assertReplies(List<?> expected, List<?> actual) {
+        for (int i = 0; i < expected.size(); i++) {
+            assertTrue(expected.get(i).equals(actual.get(i)), "reply " + i + " is "
+                    + Talk.shown(actual.get(i)) + ", not " + Talk.shown(expected.get(i)));
+        }
+    }
+
+    private void awaitReply(String request, String part) {
+        await(part, () -> new CacheClient(admin).say(request).contains(part));
+    }
+
+    @Test
+    void fiftyRepetitionsOfEachShapeTakeFewEntries() throws IOException {
+        for (var node : ports.leaderAndReplica()) {
+            var client = ports.connect(node);
+            assertAll(SHAPES.stream().map(
+                    shape -> atBest(4, shape, () -> entriesOf(client, repeat(50, shape)).count())));
+        }
+    }
+
+    @Test
+    void valuesThatAreReadThroughAReplicaStayOutOfTheLog() throws IOException {
+        var client = ports.connect(replica);
+        client.sayAll(FILL_CACHE);
+        assertAll(CACHE_SHAPES.stream().map(shape -> atBest(BIG.length(), shape,
+                () -> entriesOf(client, repeat(20, shape)).sum())));
+    }
+
+    @Test
+    void theReceiptReplacesALostReply_alsoIfItsEntryOverwritesTheValue() throws IOException {
+        var dropped = new AtomicInteger();
+        replica.transport.dropsReceived = each -> hasReceipt(each) && dropped.incrementAndGet() > 0;
+        var client = ports.connect(replica);
+        var shapes = new ArrayList<>(CACHE_SHAPES);
+        shapes.addAll(List.of("GET big; APPEND big x", "GET big; SET big " + "c".repeat(10_000),
+                "GETDEL big; GET big; SET big new" + BIG, "GETEX big EX 900; SETRANGE big 0 x",
+                "HGETALL hash; HINCRBY hash g 1", "MULTI; GET big; APPEND big x; MGET big; EXEC",
+                "INCR n; EVAL_RO return(redis.call('get','big')) 0"));
+        for (var shape : shapes) {
+            var pipeline = repeat(4, shape);
+            admin.sayAll("DEL hash; " + FILL_CACHE);
+            var expected = new ArrayList<Object>();
+            for (var line : RespClient.split(pipeline))
+                expected.add(admin.say(line));
+            admin.sayAll("DEL hash; " + FILL_CACHE);
+            assertAll(Talk.shown(shape), () -> assertReplies(expected, client.sayAll(pipeline)));
+        }
+        assertTrue(dropped.get() >= shapes.size() / 2, dropped + " replies were dropped");
+    }
+
+    /// Only a sequence that has changed something has a receipt.
+    private static boolean hasReceipt(PeerMessage message) {
+        return message instanceof PeerMessage.ForwardReply reply && reply.answers().stream()
+                .anyMatch(answer -> answer.outcome() instanceof Outcome.Applied applied
+                        && applied.result() instanceof Result.Performed(var _, var _, var changed)
+                        && changed);
+    }
+
+    @Test
+    void messagesBetweenWritesStayOutOfTheLog() throws IOException {
+        var subscriber = ports.subscribe(replica, "news");
+        for (var node : ports.leaderAndReplica()) {
+            for (var before : List.of("INCR n", "INCR n; GET n")) {
+                var pipeline = repeat(10, before + "; PUBLISH news " + BIG);
+                int bytes = entriesOf(ports.connect(node), pipeline).sum();
+                assertTrue(bytes > 0 && bytes < BIG.length(), bytes + " bytes");
+                for (int i = 0; i < 10; i++)
+                    assertHears(subscriber, BIG);
+            }
+        }
+    }
+
+    @Test
+    void leadingMessagesAndLocalReadsNeedNoQuorum() throws IOException {
+        var subscriber = ports.subscribe(replica, "news");
+        awaitReply("PUBSUB NUMSUB news", "1");
+        for (var node : ports.leaderAndReplica()) {
+            var client = ports.connect(node);
+            client.sayAll("SET k v; READONLY; GET k");
+            holdCommits(true);
+            client.lines("PUBLISH news a; GET k; PUBLISH news b; MGET k; SET k w; GET k; "
+                    + INCR_SCRIPT);
+            assertEquals(List.of(1L, "v", 1L, List.of("v")), client.read(4));
+            assertHears(subscriber, "a", "b");
+            assertFalse(client.hasReply());
+            holdCommits(false);
+            assertEquals(List.of("+OK", "w"), client.read(3).subList(0, 2));
+        }
+    }
+
+    @Test
+    void readsAndDeletesWorkBetweenOomReplies() throws IOException {
+        for (var node : ports.leaderAndReplica()) {
+            new CacheClient(admin).awaitReady();
+            admin.say("MSET a 1 b 2 filler " + BIG.repeat(30));
+            assertEquals("+OK", admin.say("CONFIG SET maxmemory 100000"));
+            var replies = ports.connect(node).sayAll(
+                    "GET a; SET c 3; GET c; DEL a; GET a; APPEND b x; GETDEL b; SET c 3; EXISTS b");
+            replies.replaceAll(reply -> reply.toString().startsWith("-OOM ") ? "OOM" : reply);
+            assertEquals(List.of("1", "OOM", "null", 1L, "null", "OOM", "2", "OOM", 0L), replies);
+        }
+    }
+
+    @Test
+    void aSlowScriptRunsOnceAndInItsPlace() throws IOException {
+        var slow = "local n = redis.call(ARGV[1], 'n') for i = 1, 1e6 do local _ = i + i end return n";
+        for (var node : ports.leaderAndReplica()) {
+            var client = ports.connect(node);
+            var sha = client.call("SCRIPT", "LOAD", slow);
+            assertEquals(List.of("+OK", "1", 2L, "2", 3L, "3", 4L, "4"),
+                    client.sayAll("SET n 1; GET n; EVALSHA " + sha + " 0 incr; GET n; INCR n; "
+                            + "EVALSHA_RO " + sha + " 0 get; INCR n; GET n"));
+        }
+    }
+
+    @Test
+    void aLargeStringKeepsItsPlace() throws IOException {
+        var large = BIG.repeat(150);
+        for (var node : ports.leaderAndReplica()) {
+            assertReplies(
+                    List.of("+OK", "a", "+OK", 1L, large, large.length() + 1L, large + "x", "null",
+                            "+OK", "b"),
+                    ports.connect(node).sayAll("SET k a; GET k; SET k " + large
+                            + "; EXISTS k; GET k; APPEND k x; GETDEL k; GET k; SET k b; GET k"));
+        }
+    }
+
+    /// A jump of the clocks puts the leader's time ahead of the last that the replica has seen.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50})
+    void aTtlThroughAReplicaNeverExceedsTheOneThatWasSet(int jumpMillis) throws IOException {
+        var client = ports.connect(replica);
+        for (int round = 0; round < 100; round++) {
+            if (round % 10 == 9) ports.cluster.moveWallClock(Duration.ofMillis(jumpMillis));
+            var replies = client.sayAll(repeat(3, "SET k v PX 1000; PTTL k"));
+            for (int i = 1; i < replies.size(); i += 2) {
+                assertTrue(replies.get(i) instanceof Long left && left <= 1_000 && left != -1,
+                        replies::toString);
+            }
+        }
+    }
+
+    @Test
+    void popsAreConfirmed_orReturnedIfTheirClientMissesThem() throws IOException {
+        admin.say("CONFIG SET redeliver-prefixes jobs");
+        var pipeline = "LPOP jobs; LLEN jobs; SET k v; MULTI; LPOP jobs; EXEC; GET k";
+        for (var node : ports.leaderAndReplica()) {
+            admin.say("RPUSH jobs a b");
+            var worker = ports.connect(node);
+            assertEquals(2L, worker.say("LLEN jobs"));
+            assertEquals(List.of("a", 1L, "+OK", "+OK", "+QUEUED", List.of("b"), "v"),
+                    worker.sayAll(pipeline));
+        }
+        for (var node : ports.leaderAndReplica()) {
+            var stats = new CacheClient(ports.connect(node));
+            await("two confirmations", () -> stats.info("redelivery_confirmed_pops") == 2);
+        }
+        admin.say("RPUSH jobs c d");
+        for (var node : ports.leaderAndReplica()) {
+            var stats = new CacheClient(ports.connect(node));
+            await("no kept pop", () -> stats.info("redelivery_kept_pops") == 0);
+            var killed = ports.connect(node);
+            var id = killed.say("CLIENT ID");
+            sendWithoutCommit(killed, pipeline);
+            assertEquals("1", stats.say("CLIENT KILL ID " + id));
+            holdCommits(false);
+            await("a returned job", () -> stats.info("redelivery_returned_pops") > 0);
+            awaitReply("SORT_RO jobs ALPHA", "[c, d]");
+        }
+    }
+
+    /// Returns when the leader has appended the first writes.
+    private void sendWithoutCommit(RespClient client, String pipeline) throws IOException {
+        holdCommits(true);
+        long before = lastIndex();
+        client.lines(pipeline);
+        await("an entry", () -> lastIndex() > before);
+    }
+
+    /// The write either waits behind the first, or comes back from a sequence that stops at the
+    /// large read.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMessageIsDroppedWithTheWriteBeforeIt(boolean isInSequence) throws IOException {
+        admin.say("SET large " + BIG.repeat(150));
+        var subscriber = ports.subscribe(replica, "news");
+        for (var node : ports.leaderAndReplica()) {
+            var client = ports.connect(node);
+            var id = client.say("CLIENT ID");
+            var rest = "GET large; SET dropped 1; PUBLISH news dropped; ECHO last";
+            sendWithoutCommit(client, "INCR n; PUBLISH news kept; " + (isInSequence ? rest : ""));
+            if (!isInSequence) client.lines(rest);
+            var operator = new CacheClient(ports.connect(node));
+            await("the last request",
+                    () -> operator.say("CLIENT LIST ID " + id).contains("cmd=echo"));
+            assertEquals("1", operator.say("CLIENT KILL ID " + id));
+            holdCommits(false);
+            assertHears(subscriber, "kept");
+            assertEquals(0L,
+                    ports.connect(node).sayAll("DEL dropped; PUBLISH news end").getFirst());
+            assertHears(subscriber, "end");
+        }
+    }
+}
