@@ -14,6 +14,8 @@ enum ClientKind {
     ACCOUNTS,
     /// See [Pipelines].
     PIPELINES,
+    /// See [MixedPipelines].
+    MIXED_PIPELINES,
     /// See [CollectionClients].
     COLLECTIONS,
     /// See [CacheClients].
@@ -34,6 +36,7 @@ enum ClientKind {
     private static final int TXN_SEEDS = 5;
     private static final int JOB_SEEDS = 11;
     private static final int FAILOVER_SEEDS = 3;
+    private static final int MIXED_PIPELINE_SEEDS = 3;
     private static final int MIXED_SEEDS = 19;
 
     /// Returns the clients of a run.
@@ -56,6 +59,7 @@ enum ClientKind {
             if (!plan.has(Scenario.Option.ZONES)) kinds.add(CACHE);
         } else {
             if (Math.floorMod(seed, FAILOVER_SEEDS) == 0) kinds.add(FAILOVER);
+            if (Math.floorMod(seed, MIXED_PIPELINE_SEEDS) == 1) kinds.add(MIXED_PIPELINES);
             if (isNewest && Math.floorMod(seed, TXN_SEEDS) == 2)
                 kinds.add(TRANSACTIONS);
             else if (scenario == null && Math.floorMod(seed, JOB_SEEDS) == 9)

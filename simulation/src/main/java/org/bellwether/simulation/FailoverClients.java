@@ -113,7 +113,7 @@ final class FailoverClients {
         }
     }
 
-    private static boolean isOfFailover(Outcome outcome) {
+    static boolean isOfFailover(Outcome outcome) {
         return outcome instanceof Outcome.Unknown || outcome instanceof Outcome.NotLeader
                 || outcome instanceof Outcome.Overloaded busy
                         && busy.cause() == Outcome.Busy.NO_LEADER;

@@ -56,6 +56,7 @@ public final class Simulation {
     private final @Nullable CollectionClients collectionClients;
     private final @Nullable CacheClients cacheClients;
     private final @Nullable FailoverClients failoverClients;
+    private final @Nullable MixedPipelines mixedPipelines;
     private final @Nullable TxnClients txnClients;
     private final @Nullable LeaseClients leaseClients;
     private final @Nullable JobClients jobClients;
@@ -142,6 +143,9 @@ public final class Simulation {
         this.failoverClients = has(ClientKind.FAILOVER)
                 ? new FailoverClients(world, chance.split(), nodes)
                 : null;
+        this.mixedPipelines = has(ClientKind.MIXED_PIPELINES)
+                ? new MixedPipelines(site, chance.split(), nodes)
+                : null;
         boolean hasTxns = has(ClientKind.TRANSACTIONS);
         this.txnClients = hasTxns ? new TxnClients(world, chance.split(), nodes) : null;
         this.leaseClients = hasTxns ? new LeaseClients(world, chance.split(), nodes) : null;
@@ -176,6 +180,7 @@ public final class Simulation {
         accounts.stop();
         pipelines.stop();
         if (failoverClients != null) failoverClients.stop();
+        if (mixedPipelines != null) mixedPipelines.stop();
         if (scriptWorkload != null) scriptWorkload.stop();
         if (cacheClients != null) cacheClients.stop();
         if (txnClients != null) txnClients.stop();
@@ -198,6 +203,7 @@ public final class Simulation {
         if (has(ClientKind.PIPELINES)) pipelines.start();
         if (collectionClients != null) collectionClients.start(faultInjector::largeWriteBegins);
         if (failoverClients != null) failoverClients.start();
+        if (mixedPipelines != null) mixedPipelines.start();
         if (scriptWorkload != null) scriptWorkload.start();
         if (cacheClients != null) cacheClients.start();
         if (txnClients != null) txnClients.start();
@@ -236,6 +242,8 @@ public final class Simulation {
                 () -> workload.isIdle() && accounts.isIdle() && pipelines.isIdle());
         if (failoverClients != null)
             await(deadline, "all patient clients are answered", failoverClients::isIdle);
+        if (mixedPipelines != null)
+            await(deadline, "all mixed pipelines are answered", mixedPipelines::isIdle);
         if (scriptWorkload != null)
             await(deadline, "all programs are answered", scriptWorkload::isIdle);
         if (txnClients != null) {

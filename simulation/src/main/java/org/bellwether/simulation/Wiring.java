@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.KeyValueStore;
@@ -12,6 +13,7 @@ import org.bellwether.node.redelivery.RedeliveryRules;
 import org.bellwether.node.state.ChecksumQuorum;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
+import org.bellwether.request.RequestOrder;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +34,18 @@ import org.jspecify.annotations.Nullable;
 ///                        such clients
 /// @param redelivery      decides which popped elements return
 /// @param voters          decides which members should vote
+/// @param requestOrders   creates the parts that keep the requests of a connection in order
 public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQuorums,
         Supplier<Lease> leases,
         Supplier<WriteOrder> orders, Supplier<WriteSafeguards> safeguards, PerNode<LogStore> logs,
         PerNode<Storage> storages,
         @Nullable Scenario scenario, boolean blind, @Nullable ScriptLanguage language,
-        RedeliveryRules redelivery, VoterRules voters) {
+        RedeliveryRules redelivery, VoterRules voters,
+        Function<RequestOrder.Host, RequestOrder> requestOrders) {
     public static final Wiring REAL = new Wiring(RaftFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
             WriteOrder::new, WriteSafeguards::new, (_, log) -> log, (_, storage) -> storage,
-            null, false, null, new RedeliveryRules(), new VoterRules());
+            null, false, null, new RedeliveryRules(), new VoterRules(), RequestOrder::new);
 
     /// Wraps a part of one node, which is counted from 0.
     @FunctionalInterface
@@ -56,74 +60,79 @@ public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQ
     public Wiring withRaftFactory(RaftFactory raftFactory) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     public Wiring withChecksumQuorums(Supplier<ChecksumQuorum> juries) {
         return new Wiring(raftFactory, juries, leases, orders, safeguards, logs, storages, scenario,
                 blind,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     public Wiring withLeases(Supplier<Lease> leases) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     public Wiring withOrders(Supplier<WriteOrder> orders) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     public Wiring withSafeguards(Supplier<WriteSafeguards> safeguards) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery, voters);
+                scenario, blind, language, redelivery, voters, requestOrders);
     }
 
     public Wiring withLogs(PerNode<LogStore> logs) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     public Wiring withStorages(PerNode<Storage> storages) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     Wiring withScenario(Scenario scenario) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     public Wiring withBlindInvariants() {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, true,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     public Wiring withLanguage(ScriptLanguage language) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters);
+                language, redelivery, voters, requestOrders);
     }
 
     Wiring withRedelivery(RedeliveryRules redelivery) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery, voters);
+                scenario, blind, language, redelivery, voters, requestOrders);
     }
 
     Wiring withVoters(VoterRules voters) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery, voters);
+                scenario, blind, language, redelivery, voters, requestOrders);
+    }
+
+    Wiring withRequestOrders(Function<RequestOrder.Host, RequestOrder> requestOrders) {
+        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind, language, redelivery, voters, requestOrders);
     }
 
     ProgramRunner newScriptRunner(KeyValueStore node) {
-        return JobScripts
-                .before(language == null ? CommandScripts::run : language.newRunner(node));
+        return PipelineRequests.runnerBefore(JobScripts
+                .before(language == null ? CommandScripts::run : language.newRunner(node)));
     }
 }

@@ -26,6 +26,9 @@ final class ForwardingScenarios {
     static final Scenario REPEATED_TRANSACTIONS = Scenario
             .of("repeated transactions", ForwardingScenarios::hideOutcomes)
             .withClients(ClientKind.TRANSACTIONS);
+    /// Sequences lose their replies, their forwards and their leader.
+    static final Scenario INTERRUPTED_SEQUENCES = repeating("interrupted sequences",
+            ForwardingScenarios::interruptSequences).withClients(ClientKind.MIXED_PIPELINES);
 
     private static final int ROUNDS = 4;
     /// Each client sends several writes in this time.
@@ -93,6 +96,15 @@ final class ForwardingScenarios {
         cluster.network.closeLink(follower, leader, false);
         awaitFence(cluster);
         cluster.pass(SEVERAL_WRITES);
+    }
+
+    private static void interruptSequences(ScriptedCluster cluster) {
+        loseForwards(cluster);
+        int leader = cluster.awaitLeader();
+        cluster.drop((_, _, message) -> message instanceof PeerMessage.ForwardReply);
+        cluster.pass(SEVERAL_WRITES);
+        cluster.isolate(leader);
+        cluster.awaitLeaderBut(leader);
     }
 
     private static void hideOutcomes(ScriptedCluster cluster) {

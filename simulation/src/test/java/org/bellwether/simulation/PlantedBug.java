@@ -184,6 +184,10 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                                 return false;
                             }
                         })),
+                new PlantedBug("request starts behind a sequence",
+                        ForwardingScenarios.INTERRUPTED_SEQUENCES,
+                        "saw the later write|missed the earlier write|twice or too late",
+                        Wiring.REAL.withRequestOrders(OvertakenSequences::newOrder)),
                 new PlantedBug("no receipt for a write without changes",
                         ForwardingScenarios.LOST_REPLIES, "noticed a failover",
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {

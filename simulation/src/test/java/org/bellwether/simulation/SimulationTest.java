@@ -75,7 +75,9 @@ class SimulationTest {
             FaultCounts.Kind.JOBS_DROPPED, FaultCounts.Kind.PLANNED_RESTARTS,
             FaultCounts.Kind.PIPELINED, FaultCounts.Kind.TXNS_REPEATED, FaultCounts.Kind.OLD_RANGES,
             FaultCounts.Kind.WATCHED_CHANGES, FaultCounts.Kind.LEASES_ENDED,
-            FaultCounts.Kind.LEASES_ON_TIME);
+            FaultCounts.Kind.LEASES_ON_TIME, FaultCounts.Kind.SEQUENCES_COMPLETED,
+            FaultCounts.Kind.SEQUENCES_STOPPED, FaultCounts.Kind.SEQUENCES_UNKNOWN,
+            FaultCounts.Kind.STEPS_DECLINED);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)
@@ -121,6 +123,11 @@ class SimulationTest {
     @Test
     void aFailoverRightAfterAnUpgradeLosesNoOutcome() {
         ScenarioRuns.assertRealCodePasses(RolloutScenarios.FAILOVER_AFTER_UPGRADE);
+    }
+
+    @Test
+    void mixedPipelinesKeepTheirOrderThroughFailovers() {
+        ScenarioRuns.assertRealCodePasses(ForwardingScenarios.INTERRUPTED_SEQUENCES);
     }
 
     @Test

@@ -1,0 +1,65 @@
+package org.bellwether.simulation;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.node.Node;
+import org.bellwether.request.RulesVersion;
+
+/// Clients that send reads, writes, transactions and scripts without waiting for replies (ADR 35).
+/// Each node has one [PipelinedConnection] at a time, whose keys other clients read meanwhile.
+final class MixedPipelines {
+    private static final long PAUSE = 60 * World.MILLI;
+    /// The next burst meets running requests after this time.
+    private static final long SHORT_PAUSE = 2 * World.MILLI;
+
+    private final SimulatedNode.Environment environment;
+    private final World world;
+    private final Chance chance;
+    private final List<SimulatedNode> nodes;
+    private final Map<SimulatedNode, PipelinedConnection> connections = new LinkedHashMap<>();
+    private boolean isStopped;
+
+    MixedPipelines(SimulatedNode.Environment environment, Chance chance,
+            List<SimulatedNode> nodes) {
+        this.environment = environment;
+        this.world = environment.world();
+        this.chance = chance;
+        this.nodes = nodes;
+    }
+
+    void start() {
+        nodes.forEach(this::keepSending);
+    }
+
+    void stop() {
+        isStopped = true;
+        connections.forEach((host, connection) -> host.onLoop(_ -> connection.finish()));
+    }
+
+    boolean isIdle() {
+        return connections.values().stream().allMatch(PipelinedConnection::isClosed);
+    }
+
+    private void keepSending(SimulatedNode host) {
+        if (isStopped) return;
+        if (host.isReady()) host.onLoop(node -> send(host, node));
+        world.after(chance.untilNext(chance.percent(30) ? SHORT_PAUSE : PAUSE),
+                () -> keepSending(host));
+    }
+
+    private void send(SimulatedNode host, Node node) {
+        // Earlier versions have no receipts, so their clients notice a failover.
+        if (isStopped || host.rulesVersion() < RulesVersion.V6) return;
+        var last = connections.get(host);
+        var connection = last == null || last.isClosed()
+                ? new PipelinedConnection(environment, chance, host, node)
+                : last;
+        connections.put(host, connection);
+        connection.sendBurst();
+        var observer = nodes.get(chance.below(nodes.size()));
+        world.after(chance.untilNext(4 * SHORT_PAUSE), () -> {
+            if (observer.isReady()) observer.onLoop(connection::observeFrom);
+        });
+    }
+}

@@ -1,0 +1,242 @@
+package org.bellwether.simulation;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Sequence;
+import org.bellwether.api.StoreRequest;
+import org.bellwether.node.Node;
+import org.bellwether.request.OrderedRequest;
+import org.bellwether.request.RequestDescription;
+import org.bellwether.request.RequestOrder;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.simulation.PipelineHistory.Effect;
+import org.bellwether.simulation.PipelineRequests.Request;
+import org.jspecify.annotations.Nullable;
+
+/// A connection of the [MixedPipelines]. It drives the real [RequestOrder] as a Redis connection
+/// does, on the loop of its node, and continues after every error.
+final class PipelinedConnection implements RequestOrder.Host {
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(10);
+    /// Shorter than a failover, so that outcomes become unknown.
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(250);
+    private static final int BURST_MAX = 8;
+    private static final int UNANSWERED_MAX = 24;
+    private static final int REQUESTS_MAX = 80;
+    private static final int SMALL_REPLY_BYTES_MAX = 600;
+
+    private final World world;
+    private final Chance chance;
+    private final SimulatedNode host;
+    private final Node node;
+    private final String name;
+    private final Duration timeout;
+    private final RequestOrder order;
+    private final PipelineHistory history = new PipelineHistory(this::violated);
+    private final PipelineRequests requests;
+    private final Deque<Pending> unanswered = new ArrayDeque<>();
+    private boolean hasSentAll;
+    private boolean isClosed;
+
+    PipelinedConnection(SimulatedNode.Environment environment, Chance chance, SimulatedNode host,
+            Node node) {
+        this.world = environment.world();
+        this.chance = chance;
+        this.host = host;
+        this.node = node;
+        this.name = "mixed " + Long.toHexString(chance.number());
+        this.timeout = chance.percent(30) ? SHORT_TIMEOUT : LONG_TIMEOUT;
+        this.requests = new PipelineRequests(name, chance, history);
+        this.order = environment.wiring().requestOrders().apply(this);
+        host.onDeath(() -> isClosed = true);
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void sendBurst() {
+        if (history.size() >= REQUESTS_MAX) finish();
+        if (hasSentAll || unanswered.size() >= UNANSWERED_MAX) return;
+        for (int i = chance.between(1, BURST_MAX); i > 0; i--)
+            add(requests.next());
+        order.advance();
+    }
+
+    /// Reads all keys, and closes after the last reply.
+    void finish() {
+        if (hasSentAll || isClosed) return;
+        hasSentAll = true;
+        add(requests.finalReads());
+        order.advance();
+    }
+
+    /// Reads two of the keys as another client, on the loop of that client's node.
+    void observeFrom(Node other) {
+        int answered = history.size();
+        other.store().read(requests.readOfPair(), Consistency.LINEARIZABLE, timeout, outcome -> {
+            if (!isClosed && outcome instanceof Outcome.Applied applied)
+                history.observe(PipelineRequests.pairIn(applied.result()), answered);
+        });
+    }
+
+    private void add(List<Request> added) {
+        for (var request : added) {
+            unanswered.addLast(new Pending(request));
+            order.add(unanswered.getLast());
+        }
+    }
+
+    @Override
+    public boolean hasRoomFor(OrderedRequest.Kind kind, boolean isFirst) {
+        return isFirst || chance.percent(95);
+    }
+
+    @Override
+    public boolean allowsSequences() {
+        return host.rulesVersion() >= RulesVersion.V8;
+    }
+
+    @Override
+    public void send(Sequence sequence, Consumer<Outcome> done) {
+        var sent = chance.percent(20) ? withSmallReply(sequence) : sequence;
+        node.store().write(sent, timeout, outcome -> {
+            world.note(host.index(), "answers a sequence of " + name, outcome, history.size());
+            count(sent, outcome);
+            done.accept(outcome);
+            host.onLoop(_ -> reply());
+        });
+    }
+
+    /// Makes the leader stop early, which the small values of a simulation would rarely do.
+    private Sequence withSmallReply(Sequence sequence) {
+        return new Sequence(sequence.steps(), chance.below(SMALL_REPLY_BYTES_MAX));
+    }
+
+    private void count(Sequence sequence, Outcome outcome) {
+        var counts = world.counts();
+        if (outcome instanceof Outcome.Unknown) counts.count(FaultCounts.Kind.SEQUENCES_UNKNOWN);
+        if (!(outcome instanceof Outcome.Applied(Result.Performed performed, var _))) return;
+        if (performed.declinesNext())
+            counts.count(FaultCounts.Kind.STEPS_DECLINED);
+        else if (performed.outcomes().size() < sequence.steps().size())
+            counts.count(FaultCounts.Kind.SEQUENCES_STOPPED);
+        else
+            counts.count(FaultCounts.Kind.SEQUENCES_COMPLETED);
+    }
+
+    private void reply() {
+        if (isClosed) return;
+        while (!unanswered.isEmpty()) {
+            var outcome = unanswered.getFirst().outcome;
+            if (outcome == null) break;
+            check(unanswered.removeFirst().request, outcome);
+            order.onReplied();
+        }
+        order.advance();
+        if (hasSentAll && unanswered.isEmpty()) close();
+    }
+
+    private void check(Request request, Outcome outcome) {
+        world.note(host.index(), "answers " + name, outcome, history.size());
+        if (outcome instanceof Outcome.Applied applied) request.check().accept(applied.result());
+        if (outcome instanceof Outcome.Refused(var why) && !(why instanceof Refusal.StorageFull))
+            violated(request.step() + " was refused: " + why);
+        history.add(request, switch (outcome) {
+            case Outcome.Applied _ -> Effect.APPLIED;
+            case Outcome.Unknown _, Outcome.Accepted _ -> Effect.UNKNOWN;
+            case Outcome.Refused _, Outcome.NotLeader _, Outcome.Overloaded _ -> Effect.NONE;
+        });
+    }
+
+    /// Deletes the keys, so that snapshots stay small.
+    private void close() {
+        isClosed = true;
+        for (var deletion : requests.deletions()) {
+            node.store().write(deletion, SHORT_TIMEOUT, _ -> {
+            });
+        }
+    }
+
+    private void violated(String what) {
+        world.violated("in the pipeline " + name + " to n" + (host.index() + 1) + ", " + what);
+    }
+
+    private final class Pending implements OrderedRequest {
+        private final Request request;
+        private final Kind kind;
+        /// Whether the last attempt has had a reason to fail.
+        private BooleanSupplier isExcused = () -> false;
+        private @Nullable Outcome outcome;
+
+        Pending(Request request) {
+            this.request = request;
+            boolean isExclusive = RequestDescription.returnedValuesMax(request.step()) > 0
+                    && allowsSequences();
+            this.kind = request.step() instanceof Read
+                    ? Kind.READ
+                    : isExclusive ? Kind.EXCLUSIVE : Kind.WRITE;
+        }
+
+        @Override
+        public Kind kind() {
+            return kind;
+        }
+
+        @Override
+        public boolean isLocal() {
+            return false;
+        }
+
+        @Override
+        public boolean mayPublish() {
+            return request.step() instanceof Command.Program;
+        }
+
+        @Override
+        public long sequenceBytes() {
+            return request.step().bytes();
+        }
+
+        @Override
+        public StoreRequest joinSequence() {
+            beginAttempt();
+            return request.step();
+        }
+
+        @Override
+        public void start() {
+            beginAttempt();
+            if (request.step() instanceof Read read)
+                node.store().read(read, Consistency.LINEARIZABLE, timeout, this);
+            else
+                node.store().write((Command) request.step(), timeout, this);
+        }
+
+        private void beginAttempt() {
+            long sentNanos = host.nanoTime();
+            long replacements = host.tableReplacements();
+            isExcused = () -> timeout.equals(SHORT_TIMEOUT)
+                    || host.nanoTime() - sentNanos >= timeout.toNanos()
+                    || host.tableReplacements() != replacements || node.isClosed();
+        }
+
+        @Override
+        public void accept(Outcome arrived) {
+            if (outcome != null) violated(request.step() + " was answered twice");
+            if (FailoverClients.isOfFailover(arrived) && !isExcused.getAsBoolean())
+                violated(request.step() + " noticed a failover: " + arrived);
+            outcome = arrived;
+            host.onLoop(_ -> reply());
+        }
+    }
+}
