@@ -85,13 +85,15 @@ public final class PeerFrameTarget implements FuzzTarget {
     private static Stream<Outcome> outcomes() {
         var batch = new Result.Batch(List.of(new Result.Written(true), new Result.Deleted(false),
                 new Result.Found(ROW), Result.Absent.ABSENT));
+        var steps = new Result.Steps(List.of(new Outcome.Applied(batch, REVISION),
+                new Outcome.Refused(new Refusal.Malformed("why"))));
         var results = Stream.<Result>of(batch, new Result.Replicated(batch, true), Result.Done.DONE,
                 new Result.Joined(MEMBER.id(), new ClusterId(new UUID(2, 2)), TEXT,
                         List.of(MEMBER)),
                 new Result.Before(ROW), new Result.Timed(true), new Result.Amount(3),
                 new Result.Text(TEXT), new Result.Page(List.of(TEXT)),
-                new Result.Steps(List.of(new Outcome.Applied(batch, REVISION),
-                        new Outcome.Refused(new Refusal.Malformed("why")))));
+                steps, Result.Performed.NOTHING,
+                new Result.Performed(List.of(new Outcome.Applied(steps, REVISION)), false, true));
         var refusals = Stream.<Refusal>of(new Refusal.Arithmetic(Refusal.Fault.NOT_AN_INTEGER),
                 new Refusal.ConditionFailed(ROW, REVISION),
                 new Refusal.OverLimit("key", 2, 1, "bytes"), new Refusal.Conflict("why"),

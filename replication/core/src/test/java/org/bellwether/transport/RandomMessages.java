@@ -189,6 +189,9 @@ final class RandomMessages {
     List<Result> results() {
         var written = new Result.Written(random.nextBoolean());
         var deleted = new Result.Deleted(random.nextBoolean());
+        var steps = new Result.Steps(List.of(new Outcome.Applied(written, revision()),
+                new Outcome.Applied(new Result.Batch(List.of(deleted)), revision()),
+                new Outcome.Refused(new Refusal.Malformed(text()))));
         return List.of(written, deleted, new Result.Batch(List.of()),
                 new Result.Batch(List.of(written, deleted, written)),
                 new Result.Found(versioned()), Result.Absent.ABSENT,
@@ -208,9 +211,10 @@ final class RandomMessages {
                 new Result.Changes(List.of(new WatchEvent(new HistoryPosition(revision(), 1),
                         text(), Bytes.EMPTY, null, item())), HistoryPosition.after(revision())),
                 new Result.Described(versioned(), text(), text(), natural()),
-                new Result.Steps(List.of(new Outcome.Applied(written, revision()),
-                        new Outcome.Applied(new Result.Batch(List.of(deleted)), revision()),
-                        new Outcome.Refused(new Refusal.Malformed(text())))));
+                steps, Result.Performed.NOTHING,
+                new Result.Performed(List.of(new Outcome.Applied(steps, revision()),
+                        new Outcome.Refused(new Refusal.Rejected(text()))), random.nextBoolean(),
+                        random.nextBoolean()));
     }
 
     List<Refusal> refusals() {

@@ -111,6 +111,8 @@ class RecordedLogTest {
                 inHex(Version6Encodings.record()));
         assertIterableEquals(inHex(Recording.read(Version7Encodings.NAME).entries()),
                 inHex(Version7Encodings.record()));
+        assertIterableEquals(inHex(Recording.read(Version8Encodings.NAME).entries()),
+                inHex(Version8Encodings.record()));
     }
 
     private static List<String> inHex(List<Recording.Entry> samples) {

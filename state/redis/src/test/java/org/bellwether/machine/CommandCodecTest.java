@@ -29,8 +29,10 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Sequence;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
+import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Watch;
 import org.bellwether.redis.Calls;
@@ -120,14 +122,28 @@ class CommandCodecTest {
 
     @Test
     void everyMembershipChangeSurvivesTheRoundTrip() {
-        for (var change : changes()) {
-            byte[] whole = CommandCodec.encode(change);
-            assertEquals(change, CommandCodec.decode(whole, RedisCommands.ALL));
-            for (int length = 0; length < whole.length; length++) {
-                byte[] cut = Arrays.copyOf(whole, length);
-                assertThrows(IllegalArgumentException.class,
-                        () -> CommandCodec.decode(cut, RedisCommands.ALL));
-            }
+        changes().forEach(CommandCodecTest::assertDecodedOnlyWhole);
+    }
+
+    @Test
+    void sequenceOfEveryStepSurvivesTheRoundTrip() {
+        var steps = new ArrayList<StoreRequest>(List.of(new Command.Program(VALUE)));
+        for (var sample : samples()) {
+            if (!(sample instanceof Command.Transaction transaction)) continue;
+            steps.add(transaction);
+            steps.addAll(transaction.steps());
+        }
+        assertDecodedOnlyWhole(new Sequence(steps, Sequence.REPLY_BYTES_MAX));
+        assertDecodedOnlyWhole(new Sequence(List.of(), 0));
+    }
+
+    private static void assertDecodedOnlyWhole(Command command) {
+        byte[] whole = CommandCodec.encode(command);
+        assertEquals(command, CommandCodec.decode(whole, RedisCommands.ALL));
+        for (int length = 0; length < whole.length; length++) {
+            byte[] cut = Arrays.copyOf(whole, length);
+            assertThrows(IllegalArgumentException.class,
+                    () -> CommandCodec.decode(cut, RedisCommands.ALL));
         }
     }
 
