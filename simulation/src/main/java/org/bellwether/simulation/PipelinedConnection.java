@@ -97,13 +97,18 @@ final class PipelinedConnection implements RequestOrder.Host {
     }
 
     @Override
-    public boolean hasRoomFor(OrderedRequest.Kind kind, boolean isFirst) {
+    public boolean hasRoomFor(OrderedRequest next, boolean isFirst) {
         return isFirst || chance.percent(95);
     }
 
     @Override
     public boolean allowsSequences() {
         return host.rulesVersion() >= RulesVersion.V8;
+    }
+
+    @Override
+    public long randomId() {
+        return chance.number();
     }
 
     @Override
@@ -119,13 +124,16 @@ final class PipelinedConnection implements RequestOrder.Host {
 
     /// Makes the leader stop early, which the small values of a simulation would rarely do.
     private Sequence withSmallReply(Sequence sequence) {
-        return new Sequence(sequence.steps(), chance.below(SMALL_REPLY_BYTES_MAX));
+        return new Sequence(sequence.steps(), chance.below(SMALL_REPLY_BYTES_MAX), sequence.id(),
+                sequence.after());
     }
 
     private void count(Sequence sequence, Outcome outcome) {
         var counts = world.counts();
         if (outcome instanceof Outcome.Unknown) counts.count(FaultCounts.Kind.SEQUENCES_UNKNOWN);
         if (!(outcome instanceof Outcome.Applied(Result.Performed performed, var _))) return;
+        if (sequence.after() != Sequence.NO_ID && performed.hasChanged())
+            counts.count(FaultCounts.Kind.SEQUENCES_CHAINED);
         if (performed.declinesNext())
             counts.count(FaultCounts.Kind.STEPS_DECLINED);
         else if (performed.outcomes().size() < sequence.steps().size())

@@ -26,14 +26,19 @@ final class OvertakenSequences implements RequestOrder.Host {
     }
 
     @Override
-    public boolean hasRoomFor(OrderedRequest.Kind kind, boolean isFirst) {
+    public boolean hasRoomFor(OrderedRequest next, boolean isFirst) {
         if (isFirst) groupHasSequence = false;
-        return real.hasRoomFor(kind, isFirst);
+        return real.hasRoomFor(next, isFirst);
     }
 
     @Override
     public boolean allowsSequences() {
         return real.allowsSequences();
+    }
+
+    @Override
+    public long randomId() {
+        return real.randomId();
     }
 
     @Override

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring) {
     private static final String RAN_TWICE = "has run twice|got a wrong reply|has lost a job|is not linearizable"
             + "|took effect in another order|were answered wrongly|contradict each other";
+    private static final String OUT_OF_ORDER = "saw the later write|missed the earlier write"
+            + "|twice or too late";
 
     static List<PlantedBug> all() {
         return Stream.concat(general().stream(), StalledLogBugs.all().stream()).toList();
@@ -185,9 +187,16 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                             }
                         })),
                 new PlantedBug("request starts behind a sequence",
-                        ForwardingScenarios.INTERRUPTED_SEQUENCES,
-                        "saw the later write|missed the earlier write|twice or too late",
+                        ForwardingScenarios.INTERRUPTED_SEQUENCES, OUT_OF_ORDER,
                         Wiring.REAL.withRequestOrders(OvertakenSequences::newOrder)),
+                new PlantedBug("sequence runs behind an incomplete one",
+                        ForwardingScenarios.INTERRUPTED_SEQUENCES, OUT_OF_ORDER,
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public boolean checksPredecessors() {
+                                return false;
+                            }
+                        })),
                 new PlantedBug("no receipt for a write without changes",
                         ForwardingScenarios.LOST_REPLIES, "noticed a failover",
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {

@@ -77,7 +77,7 @@ class SimulationTest {
             FaultCounts.Kind.WATCHED_CHANGES, FaultCounts.Kind.LEASES_ENDED,
             FaultCounts.Kind.LEASES_ON_TIME, FaultCounts.Kind.SEQUENCES_COMPLETED,
             FaultCounts.Kind.SEQUENCES_STOPPED, FaultCounts.Kind.SEQUENCES_UNKNOWN,
-            FaultCounts.Kind.STEPS_DECLINED);
+            FaultCounts.Kind.SEQUENCES_CHAINED, FaultCounts.Kind.STEPS_DECLINED);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)

@@ -93,7 +93,8 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new Result.Before(ROW), new Result.Timed(true), new Result.Amount(3),
                 new Result.Text(TEXT), new Result.Page(List.of(TEXT)),
                 steps, Result.Performed.NOTHING,
-                new Result.Performed(List.of(new Outcome.Applied(steps, REVISION)), false, true));
+                new Result.Performed(List.of(new Outcome.Applied(steps, REVISION)), false, true,
+                        9));
         var refusals = Stream.<Refusal>of(new Refusal.Arithmetic(Refusal.Fault.NOT_AN_INTEGER),
                 new Refusal.ConditionFailed(ROW, REVISION),
                 new Refusal.OverLimit("key", 2, 1, "bytes"), new Refusal.Conflict("why"),

@@ -214,7 +214,7 @@ final class RandomMessages {
                 steps, Result.Performed.NOTHING,
                 new Result.Performed(List.of(new Outcome.Applied(steps, revision()),
                         new Outcome.Refused(new Refusal.Rejected(text()))), random.nextBoolean(),
-                        random.nextBoolean()));
+                        random.nextBoolean(), natural()));
     }
 
     List<Refusal> refusals() {

@@ -39,10 +39,10 @@ final class Version8Encodings {
     static List<Recording.Entry> record() throws BadFrameException {
         var samples = new EncodingSamples();
         samples.add("sequence", new Sequence(List.of(GET, PUT, new Read.InDatabase(3, GET),
-                TRANSACTION, new Command.Program(Bytes.utf8("code"))), 1_000));
+                TRANSACTION, new Command.Program(Bytes.utf8("code"))), 1_000, 11, 12));
         var refused = new Outcome.Refused(new Refusal.Rejected("ERR"));
         samples.add("performed steps",
-                reply(new Result.Performed(List.of(FOUND, refused, STEPS), false, true)));
+                reply(new Result.Performed(List.of(FOUND, refused, STEPS), false, true, 10)));
         samples.add("declined step", reply(Result.Performed.NOTHING));
         addReceipts(samples);
         return samples.entries();
@@ -57,12 +57,16 @@ final class Version8Encodings {
                 receipt(GET, applied(new Result.Found(earlier))));
         samples.add("receipt of a write without its value",
                 receipt(getEx, applied(new Result.Before(earlier))));
+        samples.add("receipt of many keys without their values",
+                receipt(new Read.GetMany(List.of(KEY, Bytes.utf8("absent"))), applied(
+                        new Result.Batch(
+                                List.of(new Result.Found(earlier), Result.Absent.ABSENT)))));
         samples.add("receipt of a transaction", receipt(TRANSACTION, STEPS));
     }
 
     /// Returns the receipts of an entry with a sequence of a write, this step, and a declined one.
     private static byte[] receipt(StoreRequest step, Outcome ofStep) {
-        var outcome = applied(new Result.Performed(List.of(WRITTEN, ofStep), true, true));
+        var outcome = applied(new Result.Performed(List.of(WRITTEN, ofStep), true, true, 10));
         var shortForm = SequenceReceipt.encode(new Sequence(List.of(PUT, step, GET), 1_000),
                 outcome, _ -> FOUND);
         return Receipts.encode(List.of(new Receipts.Receipt(NODE, 6, 7, outcome, shortForm)), 1_000,

@@ -133,7 +133,7 @@ class CommandCodecTest {
             steps.add(transaction);
             steps.addAll(transaction.steps());
         }
-        assertDecodedOnlyWhole(new Sequence(steps, Sequence.REPLY_BYTES_MAX));
+        assertDecodedOnlyWhole(new Sequence(steps, Sequence.REPLY_BYTES_MAX, -1, 2));
         assertDecodedOnlyWhole(new Sequence(List.of(), 0));
     }
 
