@@ -6,7 +6,7 @@ import java.util.Map;
 import org.bellwether.node.Node;
 import org.bellwether.request.RulesVersion;
 
-/// Clients that send reads, writes, transactions and scripts without waiting for replies (ADR 35).
+/// Clients that send reads, writes, transactions and scripts without waiting for replies (ADR 13).
 /// Each node has one [PipelinedConnection] at a time, whose keys other clients read meanwhile.
 final class MixedPipelines {
     private static final long PAUSE = 60 * World.MILLI;
