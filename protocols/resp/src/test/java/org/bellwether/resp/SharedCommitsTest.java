@@ -165,7 +165,8 @@ class SharedCommitsTest {
     private static boolean hasReceipt(PeerMessage message) {
         return message instanceof PeerMessage.ForwardReply reply && reply.answers().stream()
                 .anyMatch(answer -> answer.outcome() instanceof Outcome.Applied applied
-                        && applied.result() instanceof Result.Performed(var _, var _, var changed)
+                        && applied
+                                .result() instanceof Result.Performed(var _, var _, var changed, var _)
                         && changed);
     }
 
