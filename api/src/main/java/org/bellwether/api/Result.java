@@ -198,7 +198,7 @@ public sealed interface Result {
     /// @param declinesNext whether the next step must be sent by itself, because it is slow or
     ///                     large, or lacks space. Otherwise it can begin another sequence
     /// @param hasChanged   whether any step has changed data or published a message
-    /// @param clockMillis  the cluster's time at which the steps ran, since 1970; may be 0 if none did
+    /// @param clockMillis  the cluster's time of the steps, since 1970; may be 0 if none ran
     record Performed(List<Outcome> outcomes, boolean declinesNext, boolean hasChanged,
             long clockMillis) implements Result {
         /// The leader has declined the first step.

@@ -280,8 +280,9 @@ class ScriptsTest extends FakeNodeFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 200", "30, 3", "5000, 1"})
-    void pipelineHasATenthOfASecondOfScriptsInTheStore(int scriptMillis, int atOnce)
+    @CsvSource({"0, 200, false", "30, 3, false", "5000, 1, false", "0, 200, true", "30, 3, true"})
+    void pipelineHasATenthOfASecondOfScriptsInTheStore(int scriptMillis, int atOnce,
+            boolean isQueued)
             throws Exception {
         node.store(store -> {
             store.claimsVersion5 = true;
@@ -296,6 +297,7 @@ class ScriptsTest extends FakeNodeFixture {
         assertEquals(0L, inScript(client, "exists k"));
         node.hold();
         var request = RespClient.request("EVAL", CALL, "0", "incr", "k");
+        if (isQueued) request = RespClient.request("MULTI") + request + RespClient.request("EXEC");
         client.raw(request.repeat(200));
         node.awaitHeld(atOnce);
         try (var other = node.connect()) {
@@ -304,8 +306,13 @@ class ScriptsTest extends FakeNodeFixture {
             node.letGo();
             assertEquals(Integer.toString(atOnce), other.read());
         }
-        for (long expected = 1; expected <= 200; expected++)
-            assertEquals(expected, client.read());
+        for (long expected = 1; expected <= 200; expected++) {
+            List<Object> replies = isQueued
+                    ? List.of("+OK", "+QUEUED", List.of(expected))
+                    : List.of(expected);
+            for (var reply : replies)
+                assertEquals(reply, client.read());
+        }
     }
 
     private Object execWithScript(String script) throws IOException {

@@ -255,6 +255,41 @@ class SharedCommitsTest {
     }
 
     @Test
+    void theLastReplyOfASequenceHasTheLeadersTime() throws IOException {
+        var client = ports.connect(replica);
+        assertEquals("+PONG", client.say("PING"));
+        replica.transport.dropsReceived = each -> !(each instanceof PeerMessage.ForwardReply);
+        ports.cluster.moveWallClock(Duration.ofHours(1));
+        var left = client.sayAll("SET k v PX 100000; PTTL k").getLast();
+        assertTrue(left instanceof Long millis && millis > 0 && millis <= 100_000, left::toString);
+    }
+
+    @Test
+    void anEvalshaFindsTheReadOnlyScriptBeforeIt() throws IOException {
+        var sha = admin.call("EVAL", "return redis.sha1hex('return(7)')", "0");
+        assertEquals(List.of("+OK", 7L, 7L), ports.connect(replica)
+                .sayAll("CLIENT NO-TOUCH ON; EVAL_RO return(7) 0; EVALSHA " + sha + " 0"));
+    }
+
+    @Test
+    void aPauseHoldsAWriteBehindUnreadReplies_andDoesNotWaitForIt() throws IOException {
+        var large = BIG.repeat(100);
+        admin.say("SET large " + large);
+        var slow = ports.connect(leader);
+        var id = slow.say("CLIENT ID");
+        slow.lines("GET large; ".repeat(60) + "SET late 1");
+        var operator = new CacheClient(admin);
+        await("the last request", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=set"));
+
+        assertEquals("+OK", admin.say("CLIENT PAUSE 600000 WRITE"));
+        for (int i = 0; i < 60; i++)
+            assertEquals(large, slow.read());
+        assertEquals(0L, admin.say("EXISTS late"));
+        admin.say("CLIENT UNPAUSE");
+        assertEquals("+OK", slow.read());
+    }
+
+    @Test
     void popsAreConfirmed_orReturnedIfTheirClientMissesThem() throws IOException {
         admin.say("CONFIG SET redeliver-prefixes jobs");
         var pipeline = "LPOP jobs; LLEN jobs; SET k v; MULTI; LPOP jobs; EXEC; GET k";

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// One *group* runs at a time, and ends with its last reply. Reads join running reads, and writes
 /// join running writes. Anything else waits for the end of the group. If the waiting requests
 /// cannot all run beside each other then, they go to the leader as one [Sequence]. The leader may
-/// stop a sequence early, and a failover may repeat it. So only another sequence joins it, which the
-/// leader skips unless the one before is complete. What has not run waits again, in its old place.
+/// stop a sequence early, and a failover may repeat it. So only another sequence joins it, which
+/// the leader skips unless the one before is complete and has changed something. What has not run
+/// waits again, in its old place.
 ///
 /// A published message stays out of the log, and leaves at the turn of its reply. Only if a later
 /// request may publish through the log, it must take that way too, or it would be overtaken.
@@ -49,6 +50,8 @@ public class RequestOrder {
     /// The outcome of the writes among those; null if they start by themselves.
     private @Nullable Outcome failure;
     private boolean isCancelled;
+    /// Whether the last sequence has changed nothing.
+    private boolean wasUnchanged;
     /// Shrinks when the leader stops early, so that a pipeline is not sent again for each step.
     private int stepsMax = Sequence.STEPS_MAX;
     /// Follows the size of the replies, because the node reserves this much for each sequence.
@@ -175,10 +178,10 @@ public class RequestOrder {
         return count > together ? count : 0;
     }
 
-    /// Returns 0 without a write, because reads need no commit. After an early stop, the next one
-    /// is likely, and all sequences behind it would be sent in vain.
+    /// Returns 0 without a write, because reads need no commit. A sequence that stops early or
+    /// changes nothing is seldom the only one, and all behind it would be sent in vain.
     private int lengthOfJoiningSequence() {
-        if (sent.isEmpty() || stepsMax < Sequence.STEPS_MAX
+        if (sent.isEmpty() || wasUnchanged || stepsMax < Sequence.STEPS_MAX
                 || waiting.size() * JOINING_SHARE_DIVISOR < running)
             return 0;
         int count = countFitting();
@@ -225,7 +228,9 @@ public class RequestOrder {
         while (!sent.isEmpty() && sent.getFirst().outcome != null) {
             var first = sent.removeFirst();
             int done = answer(first, Objects.requireNonNull(first.outcome));
-            if (done == first.requests.size()) continue;
+            wasUnchanged = first.outcome instanceof Outcome.Applied(Result.Performed steps, var _)
+                    && !steps.hasChanged();
+            if (done == first.requests.size() && !wasUnchanged) continue;
             // The leader skips the later sequences, so their outcomes do not matter.
             while (!sent.isEmpty())
                 putBack(sent.removeLast().requests);

@@ -13,8 +13,9 @@ import io.netty.util.concurrent.ThreadAwareExecutor;
 /// from epoll, but still treats it as registered. Every later wait fails with `ENOENT`, whether to
 /// resume reading or to send the rest of a large reply.
 ///
-/// So the empty set of events is replaced with the bare flag for edge triggering. The kernel reports
-/// errors and hang-ups in any case. With that flag it reports them once, and the loop does not spin.
+/// So the empty set of events is replaced with the bare flag for edge triggering. The kernel
+/// reports errors and hang-ups in any case. With that flag it reports them once, and the loop does
+/// not spin.
 final class ResumableEpollHandler extends ForwardingIoHandler {
     ResumableEpollHandler(ThreadAwareExecutor loop) {
         super(EpollIoHandler.newFactory().newHandler(loop));

@@ -66,11 +66,15 @@ final class ConnectionStore implements RequestOrder.Host {
     void onReplied(StoreStep step) {
         window.onReplied(step.windowKeys(), step.request.resultBytes);
         order.onReplied();
+    }
+
+    void afterReply(RespRequest request) {
+        noteOutcome(request.outcome());
         if (order.isIdle()) sequenceMillis = 0;
     }
 
-    /// A replica gets outcomes before their entry sets its clock. With that clock alone, a TTL could
-    /// exceed the one that the client has just set.
+    /// A replica gets outcomes before their entry sets its clock. With that clock alone, a TTL
+    /// could exceed the one that the client has just set.
     long clusterMillis() {
         return Math.max(server.store().clusterMillis(), sequenceMillis);
     }
@@ -85,7 +89,8 @@ final class ConnectionStore implements RequestOrder.Host {
 
     /// Three rare features need each read to run on this node, between its neighbours. With
     /// `NOLOOP`, a replica would end the tracking of a key when it applies the write before the
-    /// read. The leader knows nothing of `NO-TOUCH`. And a miss is found by a second look at the key.
+    /// read. The leader knows nothing of `NO-TOUCH`. And a miss is found by a second look at the
+    /// key.
     @Override
     public boolean allowsSequences() {
         var session = connection.session();
@@ -153,8 +158,8 @@ final class ConnectionStore implements RequestOrder.Host {
     }
 
     private boolean isLeaderless() {
-        // After the next loss of the leader, a request waits again, even if the connection was never
-        // idle.
+        // After the next loss of the leader, a request waits again, even if the connection was
+        // never idle.
         if (foundNoLeader && server.store().node().leaderServes()) foundNoLeader = false;
         return foundNoLeader;
     }

@@ -32,7 +32,6 @@ final class ReadStep extends StoreStep implements PatientCaller {
 
     @Override
     void run() {
-
         request.renewTracking();
         connection().store().window().onStarted(windowKeys());
         connection().store().read(read, request.timeout(), this);

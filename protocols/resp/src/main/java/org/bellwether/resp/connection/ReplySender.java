@@ -101,7 +101,7 @@ final class ReplySender {
         server.answered().add(first, out.errorCount() - errors, server.turnNanos());
         order.endReply(isSilent || first.isMute());
         pending.onReplied(first);
-        connection.store().noteOutcome(first.outcome());
+        connection.store().afterReply(first);
     }
 
     /// A message is dropped with the requests before it, because it may tell of their changes.

@@ -107,8 +107,8 @@ public final class SessionAuth {
 
     /// Checks a password, and logs the client in if it is right.
     ///
-    /// @param done called with the error reply, or with null if the password is right; some tenths of a second later if it
-    ///             is compared with that of a user for the first time
+    /// @param done called with the error reply, or with null if the password is right. The first
+    ///             comparison with that of a user takes some tenths of a second
     public void logIn(byte[] user, byte[] password, Consumer<@Nullable String> done) {
         if (server.lacksTls(connection.channel())) {
             done.accept("ERR this port takes TLS only");

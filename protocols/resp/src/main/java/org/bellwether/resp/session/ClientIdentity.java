@@ -49,8 +49,9 @@ public final class ClientIdentity {
 
     /// Returns the mode that `INFO` and `HELLO` report.
     ///
-    /// StackExchange.Redis sends `SENTINEL MASTERS` and `INFO` to every server, and uses only one that says it is a Sentinel as
-    /// such. If it expects a Sentinel, that is its first command; otherwise it begins with `CLIENT` and `CONFIG`.
+    /// StackExchange.Redis sends `SENTINEL MASTERS` and `INFO` to every server, and uses only one
+    /// that says it is a Sentinel as such. If it expects a Sentinel, that is its first command;
+    /// otherwise it begins with `CLIENT` and `CONFIG`.
     public String mode() {
         return beganAsSentinel && !config.cluster() ? "sentinel" : config.mode();
     }

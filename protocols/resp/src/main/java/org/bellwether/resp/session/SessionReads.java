@@ -26,8 +26,8 @@ public final class SessionReads {
         this.ofPort = ofPort;
     }
 
-    /// The consistency of the next read. A client always sees its own writes, and everything that it has seen before: a
-    /// local read waits until this node has applied as much.
+    /// The consistency of the next read. A client always sees its own writes, and everything that
+    /// it has seen before: a local read waits until this node has applied as much.
     public Consistency next() {
         var wanted = chosen();
         if (!wanted.equals(Consistency.LOCAL)) return wanted;
