@@ -44,6 +44,8 @@ final class ClusterSurface implements AutoCloseable {
     private final int ports = Ports.row(6);
     private final List<Server> servers = new ArrayList<>();
     private final Jedis redis;
+    /// The first one with all metrics. Just after a transfer, those of the lag come and go.
+    private String metricsPage = "";
     private NodeClient http = new NodeClient(List.of(address(0)), TIMEOUT);
 
     ClusterSurface(Path dir) throws StartException {
@@ -65,9 +67,12 @@ final class ClusterSurface implements AutoCloseable {
         redis.rpush("jobs", "first", "second");
         redis.lpop("jobs");
         assertThrows(JedisDataException.class, () -> redis.get("stream"));
-        Await.until("the figures of the peer and the data", () -> metrics().containsAll(List.of(
-                "bellwether_peer_lag_bytes gauge", "bellwether_peer_lag_seconds gauge",
-                "bellwether_stored_bytes gauge", "bellwether_staleness_seconds gauge")));
+        Await.until("the figures of the peer and the data", () -> {
+            metricsPage = ask(Call.get("/metrics")).text();
+            return metrics().containsAll(List.of(
+                    "bellwether_peer_lag_bytes gauge", "bellwether_peer_lag_seconds gauge",
+                    "bellwether_stored_bytes gauge", "bellwether_staleness_seconds gauge"));
+        });
     }
 
     private Address address(int offset) {
@@ -75,7 +80,7 @@ final class ClusterSurface implements AutoCloseable {
     }
 
     String metricsPage() {
-        return ask(Call.get("/metrics")).text();
+        return metricsPage;
     }
 
     /// Returns the type and the labels of each of our own metrics.
