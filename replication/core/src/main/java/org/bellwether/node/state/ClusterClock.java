@@ -53,6 +53,15 @@ final class ClusterClock {
         set(saidNanos + since * NANOS, nowNanos);
     }
 
+    /// Called after [#applied] if the entry's leader has not told this node its time. This clock may
+    /// have run ahead in a partition, and would expire that leader's keys early after an election.
+    /// The wall clock can only set it back, and never behind the entry.
+    void limitByLastEntry(long nowNanos) {
+        if (!logged.hasDate()) return;
+        long limit = nanosOf(logged.elapsedMillis() + Math.max(0, wall() - logged.dateMillis()));
+        if (elapsedNanos + passed(nowNanos) > limit) set(limit, nowNanos);
+    }
+
     /// Receives the leader's [Stamp#elapsedMillis]. A new leader's may be behind the log until it has applied the last entry.
     void heard(long elapsedMillis, long nowNanos) {
         isSet = true;

@@ -39,6 +39,8 @@ public final class ClusterTime {
     private final UpgradeAnnouncement announcement;
     private final FlushedKeys flushedKeys;
     private long lastAppliedTerm;
+    /// The last term whose leader's time this node knows.
+    private long knownTerm;
 
     public ClusterTime(NodeSettings settings, Loop loop, LongSupplier wallMillis, LocalState state,
             NodeContext context, StateMaintenance maintenance) {
@@ -70,8 +72,10 @@ public final class ClusterTime {
 
     public void received(Raft raft, NodeId from, PeerMessage.OfNodes message) {
         if (from.equals(raft.leader()) && message instanceof PeerMessage.StatusBroadcast status
-                && status.elapsedMillis() > 0)
+                && status.elapsedMillis() > 0) {
             clock.heard(status.elapsedMillis(), loop.nanoTime());
+            knownTerm = raft.term();
+        }
     }
 
     /// Returns what the leader tells the other nodes; see [PeerMessage.StatusBroadcast].
@@ -100,6 +104,8 @@ public final class ClusterTime {
         var raft = context.raft();
         boolean own = raft != null && raft.leads() && raft.term() == lastAppliedTerm;
         clock.applied(storage.metadata().stamp(), own, loop.nanoTime());
+        if (own) knownTerm = entry.term();
+        if (entry.term() > knownTerm) clock.limitByLastEntry(loop.nanoTime());
     }
 
     /// A marker was applied that names the version already in effect.

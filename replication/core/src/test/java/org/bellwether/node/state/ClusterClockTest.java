@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterClockTest {
@@ -187,6 +188,17 @@ class ClusterClockTest {
         clock.applied(new Stamp(START + HOUR, START), own, millis * NANOS);
         pass(MINUTE);
         assertEquals(new Stamp(START + HOUR + MINUTE, START + MINUTE), stamp());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10", "-3600000, 0", "3600000, 60000"})
+    void clockThatRanAheadOfAnUnheardLeaderGoesBack_butNotBehindItsEntry(long wallSinceEntry,
+            long expectedSinceEntry) {
+        clock.heard(START + MINUTE, millis * NANOS);
+        wall.set(START + wallSinceEntry);
+        clock.applied(new Stamp(START, START), false, millis * NANOS);
+        clock.limitByLastEntry(millis * NANOS);
+        assertEquals(START + expectedSinceEntry, now());
     }
 
     @Test
