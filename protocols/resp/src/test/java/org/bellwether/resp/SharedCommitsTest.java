@@ -277,13 +277,15 @@ class SharedCommitsTest {
         admin.say("SET large " + large);
         var slow = ports.connect(leader);
         var id = slow.say("CLIENT ID");
-        slow.lines("GET large; ".repeat(60) + "SET late 1");
+        slow.lines("GET large; ".repeat(60) + "MULTI; EXISTS late; EXEC; SET late 1");
         var operator = new CacheClient(admin);
         await("the last request", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=set"));
 
         assertEquals("+OK", admin.say("CLIENT PAUSE 600000 WRITE"));
         for (int i = 0; i < 60; i++)
             assertEquals(large, slow.read());
+        assertEquals(List.of("+OK", "+QUEUED", List.of(0L)),
+                List.of(slow.read(), slow.read(), slow.read()));
         assertEquals(0L, admin.say("EXISTS late"));
         admin.say("CLIENT UNPAUSE");
         assertEquals("+OK", slow.read());

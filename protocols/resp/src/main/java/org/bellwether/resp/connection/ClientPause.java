@@ -69,8 +69,14 @@ public final class ClientPause {
             return false;
         var multi = request.session().multi();
         return holdsReads || (request.isExec()
-                ? multi.queued().stream().anyMatch(ClientPause::writes)
+                ? writes(multi)
                 : !multi.isOpen() && writes(request));
+    }
+
+    static boolean writes(QueuedTransaction transaction) {
+        for (var each : transaction.queued())
+            if (writes(each)) return true;
+        return false;
     }
 
     private static boolean writes(RespRequest request) {

@@ -103,7 +103,7 @@ final class PendingRequests {
 
     /// Returns the started writes that have no outcome yet. Blocking commands do not count.
     Stream<RespRequest> runningWrites() {
-        return started.stream().filter(each -> (each.runsAsWrite() || each.isExec())
+        return started.stream().filter(each -> (each.runsAsWrite() || each.isWritingExec())
                 && !each.blocks() && !hasReply(each));
     }
 

@@ -64,6 +64,7 @@ public final class RespRequest implements Consumer<Outcome> {
     private byte @Nullable [] earlyReply;
     /// A later `SELECT` changes that of the session before the reply is written.
     private int database;
+    private boolean isWritingExec;
     private boolean mute;
     private long arrivedNanos;
     private long startedNanos;
@@ -500,7 +501,13 @@ public final class RespRequest implements Consumer<Outcome> {
         return database;
     }
 
+    /// Whether this is a started `EXEC` whose commands may write or publish.
+    boolean isWritingExec() {
+        return isWritingExec;
+    }
+
     void onStarting() {
+        isWritingExec = isExec && ClientPause.writes(session().multi());
         database = session().database();
         mute = session().replies().isMute();
         state = State.RUNNING;

@@ -66,7 +66,8 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller
 
     /// Whether `CLIENT PAUSE` came after the request had started, and holds it back here.
     final boolean isPaused() {
-        return connection().store().isPaused() && !isAllowedInPause && !onlyReads();
+        return connection().store().isPaused() && !isAllowedInPause
+                && (request.isExec() ? request.isWritingExec() : !onlyReads());
     }
 
     /// Returns the number of keys that the step has in the [ReadWindow].
