@@ -57,17 +57,19 @@ public interface KeyValueStore {
     /// no key.
     default void awaitCaughtUp(Consistency consistency, Duration timeout,
             Consumer<? super Outcome> reply) {
-        readAll(List.of(), consistency, timeout, new ReadCaller() {
+        final class Caller implements ReadCaller, PatientCaller {
+            @Override
+            public long patienceNanos() { return PatientCaller.patienceOf(reply); }
+
             @Override
             public void accept(Outcome outcome) {
                 reply.accept(outcome);
             }
 
             @Override
-            public @Nullable Outcome refusal() {
-                return null;
-            }
-        });
+            public @Nullable Outcome refusal() { return null; }
+        }
+        readAll(List.of(), consistency, timeout, new Caller());
     }
 
     /// Performs a blocking command of Redis as soon as it finds data. Calls that take elements are served in the order in which
@@ -195,8 +197,14 @@ public interface KeyValueStore {
         return writeLimits().batchCommandsMax() > limits().batchCommandsMax();
     }
 
-    /// Returns for how many nanoseconds since its start the timeouts of
-    /// [patient callers][PatientCaller] have stood still on this node.
+    /// Returns for how long this node has seen no progress of a quorum; see [PatientCaller].
+    default long stalledNanos() { return Long.MAX_VALUE; }
+
+    /// Returns 0.
+    ///
+    /// @deprecated see [#stalledNanos]
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // The annotation would need a library.
     default long writeDelayNanos() {
         return 0;
     }

@@ -4,21 +4,38 @@ import java.util.function.Consumer;
 
 /// **Internal:** not for applications.
 ///
-/// A caller of [KeyValueStore#write] whose timeout stands still while the leader is busy with
-/// earlier writes. It suits clients that have chosen no timeout of their own. Its *patience* is a
-/// grace period: the most by which the timeout may grow.
+/// A caller of a [KeyValueStore] that has chosen no timeout of its own, and waits for a busy
+/// cluster. Its request times out only once the quorum [has stalled][KeyValueStore#stalledNanos]
+/// too. No queue of the store refuses it, so the caller must limit its own requests.
 public interface PatientCaller extends Consumer<Outcome> {
-    /// Returns the grace period, which is used only while the write waits for its turn.
+    /// The [#pipelineId] of a write on which no other depends.
+    long NO_PIPELINE = 0;
+
+    /// Returns for how long the quorum may stall; 0 if only the timeout counts.
     long patienceNanos();
 
-    /// Whether the client has gone, and the store should drop a write that has had no effect so far.
+    /// Returns a random number that the writes of one pipeline share. Once the leader has failed
+    /// one of them, it runs no other.
+    default long pipelineId() { return NO_PIPELINE; }
+
+    /// Returns for how long a blocking call has waited before it reached the store.
+    default long waitedNanos() { return 0; }
+
+    /// Takes the time that a node has spent on the request, before its outcome. A request can take
+    /// several attempts, and a quick one may report nothing.
+    ///
+    /// @param step the index in a [Sequence]; otherwise 0
+    default void onExecuted(int step, long nanos) {}
+
+    /// Whether the store must drop a write that has had no effect so far, because its client has
+    /// gone or its pipeline has failed.
     ///
     /// @param isRepeat whether the write was lost with an earlier leader, or with the link to it
     default boolean isCancelled(boolean isRepeat) {
         return false;
     }
 
-    /// Returns the grace period of any caller; 0 unless it is a [PatientCaller].
+    /// Returns the patience of any caller; 0 unless it is a [PatientCaller].
     static long patienceOf(Consumer<? super Outcome> caller) {
         return caller instanceof PatientCaller patient ? patient.patienceNanos() : 0;
     }

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
@@ -112,7 +111,7 @@ final class PipelinedConnection implements RequestOrder.Host {
     }
 
     @Override
-    public void send(Sequence sequence, Consumer<Outcome> done) {
+    public void send(Sequence sequence, RequestOrder.SequenceCaller done) {
         var sent = chance.percent(20) ? withSmallReply(sequence) : sequence;
         node.store().write(sent, timeout, outcome -> {
             world.note(host.index(), "answers a sequence of " + name, outcome, history.size());

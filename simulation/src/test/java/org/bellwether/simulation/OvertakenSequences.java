@@ -1,7 +1,5 @@
 package org.bellwether.simulation;
 
-import java.util.function.Consumer;
-import org.bellwether.api.Outcome;
 import org.bellwether.api.Sequence;
 import org.bellwether.request.OrderedRequest;
 import org.bellwether.request.RequestOrder;
@@ -42,7 +40,7 @@ final class OvertakenSequences implements RequestOrder.Host {
     }
 
     @Override
-    public void send(Sequence sequence, Consumer<Outcome> done) {
+    public void send(Sequence sequence, RequestOrder.SequenceCaller done) {
         groupHasSequence = true;
         real.send(sequence, done);
     }

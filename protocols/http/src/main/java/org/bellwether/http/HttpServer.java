@@ -150,7 +150,7 @@ public final class HttpServer implements FrontEnd {
         this.security = security;
         port.requireLoginIf(security.cluster()::requiresLogin);
         this.wasRequired = security.cluster().requiresLogin();
-        this.writes = new WriteQueue(store, loop, port.memory(), false);
+        this.writes = new WriteQueue(store, loop, port.memory());
         this.browsers = new BrowserGuard(BrowserAccess.DEFAULT, () -> store.node().self());
         var forwarder = new NodeForwarder(limits, loop, security);
         this.reports = new NodeReports(store, forwarder, routes);

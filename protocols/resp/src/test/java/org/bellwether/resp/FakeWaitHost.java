@@ -49,6 +49,9 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     }
 
     @Override
+    public long stalledNanos() { return store.stalledNanos(); }
+
+    @Override
     public boolean acceptsWrites() {
         return true;
     }

@@ -73,11 +73,6 @@ final class MessageAssembler {
         return pool.bytes();
     }
 
-    /// Whether this peer has offered a message that is not complete yet.
-    boolean awaitsPiecesFrom(NodeId peer) {
-        return incoming.containsKey(peer);
-    }
-
     void received(NodeId from, PeerMessage.PieceOffer offer) {
         // The offer joins the queue before the one that it replaces leaves, so the timeout runs on.
         boolean isValid = offer.bytes() > 0 && offer.bytes() <= messageBytesMax;

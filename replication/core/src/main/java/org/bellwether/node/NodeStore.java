@@ -75,13 +75,13 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final Broadcast broadcast;
     private final StateMaintenance maintenance;
     private final NodeViews views;
-    private final WriteDelays delays;
+
     private final UnsyncedEntries unsynced;
 
     NodeStore(NodeContext context, TickTimer timer, Deadlines deadlines, LocalState state,
             Writes writes, LargeValueWrites largeValues, ManyPartWrites manyParts,
             GracefulShutdown shutdown, Reads reads, Waits waits, Broadcast broadcast,
-            StateMaintenance maintenance, NodeViews views, WriteDelays delays,
+            StateMaintenance maintenance, NodeViews views,
             UnsyncedEntries unsynced) {
         this.context = context;
         this.timer = timer;
@@ -98,7 +98,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         this.broadcast = broadcast;
         this.maintenance = maintenance;
         this.views = views;
-        this.delays = delays;
+
         this.unsynced = unsynced;
     }
 
@@ -393,7 +393,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     @Override
-    public long writeDelayNanos() {
-        return delays.totalNanos();
+    public long stalledNanos() {
+        return context.stalledNanos();
     }
 }

@@ -3,6 +3,7 @@ package org.bellwether.node;
 import java.time.Duration;
 import org.bellwether.api.RemovedException;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 
@@ -89,7 +90,6 @@ final class NodeTicker {
         wiring.redelivery.onTick(raft, wiring.shutdown.isLeaving());
         wiring.assembler.acceptOffers();
         wiring.maintenance.resumeSlowReads();
-        wiring.delays.onTick(awaitsLargeMessage());
     }
 
     private void heartbeat() {
@@ -107,23 +107,22 @@ final class NodeTicker {
             wiring.context.fail(new RemovedException(parts.settings().self()));
             return;
         }
-        if (wiring.executesOnLeader()) {
-            wiring.heaps.onHeartbeat(raft);
-            wiring.delays.onHeartbeat(raft, wiring.writes.takeBusyNanos());
-        }
+        if (wiring.executesOnLeader()) wiring.heaps.onHeartbeat(raft);
         if (parts.state().machine().version() >= RulesVersion.V6)
             driver.strain().onHeartbeat(raft);
         wiring.assembler.onHeartbeat(now);
         wiring.broadcast.onHeartbeat(raft);
-        wiring.delays.add(wiring.grace.onHeartbeat(now));
+        wiring.grace.onHeartbeat(now);
+        wiring.progress.onHeartbeat(raft, now);
+        var check = new TimeoutCheck(now, wiring.progress.stalledNanos());
         if (!wiring.grace.isActive(now)) {
-            wiring.writes.expire(raft, now);
-            wiring.reads.expire(now, wiring.disk.blocksEntries());
+            wiring.writes.expire(raft, check);
+            wiring.reads.expire(check, wiring.disk.blocksEntries());
         }
         wiring.writes.onHeartbeat(raft);
-        wiring.largeValues.onHeartbeat(now);
+        wiring.largeValues.onHeartbeat(check);
         wiring.terms.onHeartbeat(raft, now);
-        wiring.maintenance.onHeartbeat(raft, now);
+        wiring.maintenance.onHeartbeat(raft, check);
         wiring.cluster.onHeartbeat(raft, now);
         wiring.redelivery.onHeartbeat();
         wiring.preference.onHeartbeat(raft);
@@ -131,12 +130,4 @@ final class NodeTicker {
         if (raft.leads()) wiring.cluster.broadcastStatus(raft, wiring.time.elapsedMillis(), now);
     }
 
-    /// Returns whether this node's writes wait for large messages or replies at this moment.
-    private boolean awaitsLargeMessage() {
-        var leader = raft.leader();
-        if (raft.leads()) return wiring.executesOnLeader() && wiring.context.awaitsReplies();
-        return leader != null
-                && (wiring.sender.sendsPiecesTo(leader)
-                        || wiring.assembler.awaitsPiecesFrom(leader));
-    }
 }

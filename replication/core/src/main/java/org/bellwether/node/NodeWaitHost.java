@@ -44,6 +44,9 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     }
 
     @Override
+    public long stalledNanos() { return context.stalledNanos(); }
+
+    @Override
     public boolean acceptsWrites() {
         var raft = context.raft();
         var leading = terms.leading();
@@ -93,17 +96,18 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
             Consumer<Outcome> reply) {
         long term = Objects.requireNonNull(context.raft(), "the node leads").term();
         writes.addAccepted(id, term, command, deadlines.nanosAfter(timeout),
-                PatientCaller.of(deadlines.graceNanos(timeout), reply));
+                PatientCaller.of(timeout.toNanos(), reply));
     }
 
     @Override
     public void read(Read read, Consistency consistency, Duration timeout,
             Consumer<Outcome> reply) {
-        store.get().read(read, consistency, timeout, reply);
+        store.get().read(read, consistency, timeout, PatientCaller.of(timeout.toNanos(), reply));
     }
 
     @Override
     public void awaitCaughtUp(Duration timeout, Consumer<Outcome> reply) {
-        store.get().awaitCaughtUp(Consistency.LINEARIZABLE, timeout, reply);
+        store.get().awaitCaughtUp(Consistency.LINEARIZABLE, timeout,
+                PatientCaller.of(timeout.toNanos(), reply));
     }
 }

@@ -11,6 +11,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -90,7 +91,7 @@ final class NodeWiring {
     final EntryApplier applier;
     final PauseGrace grace;
     final Waits waits;
-    final WriteDelays delays;
+    final QuorumProgress progress;
     final Redelivery redelivery;
     final GracefulShutdown shutdown;
     final MessageDelivery messages;
@@ -172,15 +173,13 @@ final class NodeWiring {
         this.waits = new Waits(
                 new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
                         limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait));
-        this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
-            writes.postpone(nanos);
-            largeValues.postpone(nanos);
-        });
+        this.progress = new QuorumProgress(parts, this);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events, node);
         this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context,
                 local.machine(), replaceable.redelivery(), views::node, views::cluster,
                 (command, reply) -> writes.add(command, Ack.QUORUM,
-                        deadlines.nanosAfter(Limits.WAIT_LEADER_TIMEOUT), reply)));
+                        deadlines.nanosAfter(Limits.WAIT_LEADER_TIMEOUT),
+                        PatientCaller.of(Limits.WAIT_LEADER_TIMEOUT.toNanos(), reply))));
         var manyParts = new ManyPartWrites(platform, context, local.machine(), writes);
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
                 () -> sender.hasWaitingMessages() || redelivery.hasUnconfirmed()
@@ -191,7 +190,7 @@ final class NodeWiring {
 
         // The interface for clients, which the preferred leader uses too.
         this.store = new NodeStore(context, timer, deadlines, local, writes, largeValues,
-                manyParts, shutdown, reads, waits, broadcast, maintenance, views, delays, unsynced);
+                manyParts, shutdown, reads, waits, broadcast, maintenance, views, unsynced);
         this.preference = new LeaderPreference(settings, store, replaceable.voters());
     }
 
@@ -207,7 +206,7 @@ final class NodeWiring {
 
     PeerReceiver newReceiver(RaftDriver driver) {
         return new PeerReceiver(settings.self(), context, timer, driver, cluster, writes,
-                maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays,
+                maintenance, terms, time, broadcast, waits, sender, assembler, heaps,
                 parts.state().machine(), queues, redelivery.failures(), redelivery.stops());
     }
 
@@ -262,7 +261,8 @@ final class NodeWiring {
         @Override
         public void confirm(Consumer<Outcome> done) {
             store.awaitCaughtUp(Consistency.LINEARIZABLE,
-                    Duration.ofMillis(settings.limits().timeoutMillisMax()), done);
+                    Duration.ofMillis(settings.limits().timeoutMillisMax()),
+                    PatientCaller.of(Limits.WAIT_LEADER_TIMEOUT.toNanos(), done));
         }
 
         @Override
@@ -281,6 +281,9 @@ final class NodeWiring {
         public Limits writeLimits() {
             return executesOnLeader() ? heaps.writeLimits() : settings.limits();
         }
+
+        @Override
+        public long stalledNanos() { return progress.stalledNanos(); }
 
         @Override
         public boolean awaitsReplies() {

@@ -21,15 +21,12 @@ final class PauseGrace {
     }
 
     /// A pause within the grace period does not prolong it, so callers time out on a starved node too.
-    ///
-    /// @return the length of the pause before this heartbeat; 0 if there was none
-    long onHeartbeat(long nowNanos) {
+    void onHeartbeat(long nowNanos) {
         long pause = pauseUntil(nowNanos);
         lastHeartbeatNanos = nowNanos;
         if (heartbeatsLeft > 0)
             heartbeatsLeft--;
         else if (pause > 0) heartbeatsLeft = heartbeats;
-        return pause;
     }
 
     boolean isActive(long nowNanos) {

@@ -25,7 +25,7 @@ import org.bellwether.transport.Transport;
 record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDriver driver,
         ClusterMonitor cluster, Writes writes, StateMaintenance maintenance, TermChanges terms,
         ClusterTime time, Broadcast broadcast, Waits waits, PeerSender sender,
-        MessageAssembler assembler, MemberHeaps heaps, WriteDelays delays, Machine machine,
+        MessageAssembler assembler, MemberHeaps heaps, Machine machine,
         QueueMonitor queues, FailureWatch failures,
         PlannedStops stops) implements Transport.Receiver {
     @Override
@@ -74,7 +74,10 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.RequestDropped _ -> failures.noteFailure();
                 case PeerMessage.LeaderStrained _ -> driver.strain().warnedBy(from);
                 case PeerMessage.Heaps known -> heaps.received(driver.raft(), from, known);
-                case PeerMessage.LeaderBusy news -> delays.received(driver.raft(), from, news);
+                case PeerMessage.ExecutionTimes times -> writes.received(from, times);
+                // Only earlier releases need it.
+                case PeerMessage.LeaderBusy _ -> {
+                }
             }
         });
     }

@@ -123,12 +123,6 @@ final class PeerSender {
         return bytes >= context.writeLimits().batchBytesMax() / 2;
     }
 
-    /// Whether a message in pieces is on its way to this peer, and holds back later ones.
-    boolean sendsPiecesTo(NodeId peer) {
-        var queue = queues.get(peer);
-        return queue != null && queue.sendsPieces();
-    }
-
     void received(NodeId from, PeerMessage.PieceRequest request) {
         var queue = queues.get(from);
         if (queue == null) return;

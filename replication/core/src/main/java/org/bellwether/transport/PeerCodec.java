@@ -71,6 +71,7 @@ public final class PeerCodec {
     static final int QUEUES_REPLY = 65;
     static final int PING = 66;
     static final int PONG = 67;
+    static final int EXECUTION_TIMES = 68;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -92,6 +93,8 @@ public final class PeerCodec {
 
     /// Length and checksum of each payload.
     private static final int PAYLOAD_FIELDS_BYTES = 8;
+    private static final int CALLER_BYTES = 1 + 8;
+    private static final int EXECUTION_TIME_BYTES = 4 + 2 + 4;
     /// Size of the usual answer, to an applied put: index, outcome, revision, result.
     private static final int ANSWER_BYTES_EXPECTED = 4 + 1 + 8 + 2;
     private static final int NODE_STATUS_BYTES = 16 + 8 + 8 + 4;
@@ -118,6 +121,13 @@ public final class PeerCodec {
                 yield finish(out, MessageFields.payloads(inner));
             }
             case PeerMessage.Forward forward -> encodeForward(forward);
+            case PeerMessage.ExecutionTimes(long id, var times) -> {
+                var out = begin(64 + EXECUTION_TIME_BYTES * times.size());
+                out.u8(EXECUTION_TIMES).i64(id).i32(times.size());
+                for (var time : times)
+                    out.i32(time.index()).u16(time.step()).i32(time.micros());
+                yield finish(out, List.of());
+            }
             case PeerMessage.FenceRequest(long term, long firstId, long lastId) ->
                 finish(begin(64).u8(FENCE_REQUEST).i64(term).i64(firstId).i64(lastId), List.of());
             case PeerMessage.FenceReply(long lastId, var logEnd) ->
@@ -203,12 +213,15 @@ public final class PeerCodec {
     }
 
     private static Frame encodeForward(PeerMessage.Forward forward) {
-        var out = begin(64 + PAYLOAD_FIELDS_BYTES * forward.commands().size());
+        var out = begin(64 + (PAYLOAD_FIELDS_BYTES + CALLER_BYTES) * forward.commands().size());
         out.u8(FORWARD).i64(forward.id()).i32(code(forward.addressee()))
                 .i32(forward.timeoutMillis())
                 .u8(code(forward.ack()));
         writePayloads(out, forward.commands());
         if (forward.wantsReceipts()) out.i64(forward.oldestUnanswered());
+        if (!forward.callers().isEmpty()) out.i32(forward.callers().size());
+        for (var caller : forward.callers())
+            out.bool(caller.isPatient()).i64(caller.pipelineId());
         return finish(out, forward.commands());
     }
 
@@ -329,7 +342,14 @@ public final class PeerCodec {
         return switch (type) {
             case FORWARD -> new PeerMessage.Forward(in.i64(), readAddressee(in),
                     in.i32(), readAck(in), readPayloads(in, payloads),
-                    in.isAtEnd() ? PeerMessage.Forward.NO_RECEIPTS : in.natural());
+                    in.isAtEnd() ? PeerMessage.Forward.NO_RECEIPTS : in.natural(),
+                    in.isAtEnd()
+                            ? List.of()
+                            : in.list(CALLER_BYTES, "callers",
+                                    () -> new PeerMessage.Forward.Caller(in.bool(), in.i64())));
+            case EXECUTION_TIMES ->
+                new PeerMessage.ExecutionTimes(in.i64(), in.list(EXECUTION_TIME_BYTES, "times",
+                        () -> new PeerMessage.ExecutionTime(in.i32(), in.u16(), in.i32())));
             case FENCE_REQUEST -> new PeerMessage.FenceRequest(in.natural(), in.i64(), in.i64());
             case FENCE_REPLY ->
                 new PeerMessage.FenceReply(in.i64(), MessageFields.readPosition(in));

@@ -30,8 +30,24 @@ public sealed interface PeerMessage {
     /// @param oldestUnanswered the sender has all outcomes of the forwards before this ID; or
     ///                      [#NO_RECEIPTS], which it is before version 6 of the rules
     record Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
-            List<byte[]> commands, long oldestUnanswered) implements PeerMessage {
+            List<byte[]> commands, long oldestUnanswered,
+            List<Caller> callers) implements PeerMessage {
         public static final long NO_RECEIPTS = 0;
+
+        /// From version 8 of the rules, a forward that wants receipts has one for each command.
+        /// See [org.bellwether.api.PatientCaller].
+        public record Caller(boolean isPatient, long pipelineId) {}
+
+        public Forward {
+            if (!callers.isEmpty()
+                    && (callers.size() != commands.size() || oldestUnanswered == NO_RECEIPTS))
+                throw new IllegalArgumentException("the callers do not match the forward");
+        }
+
+        public Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
+                List<byte[]> commands, long oldestUnanswered) {
+            this(id, addressee, timeoutMillis, ack, commands, oldestUnanswered, List.of());
+        }
 
         public Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
                 List<byte[]> commands) {
@@ -51,6 +67,14 @@ public sealed interface PeerMessage {
 
     /// @param index position of the command in the forward
     record Answer(int index, Outcome outcome) {}
+
+    /// The time that the leader has spent on writes of a [Forward] that names its callers. It leaves
+    /// with their entry, because a receipt can answer a caller before the reply does.
+    record ExecutionTimes(long id, List<ExecutionTime> times) implements PeerMessage {}
+
+    /// @param index position of the command in the forward
+    /// @param step  position in that command, if it is a sequence
+    record ExecutionTime(int index, int step, int micros) {}
 
     /// Asks the leader of a term to accept no more of the sender's forwards and sessions with these
     /// IDs. Sent only under version 6 of the rules.

@@ -41,4 +41,7 @@ public interface OrderedRequest extends Consumer<Outcome> {
     StoreRequest joinSequence();
 
     void start();
+
+    /// Takes the time that the leader has spent on its step in a sequence.
+    default void addExecutionTime(long nanos) {}
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
 import org.bellwether.request.OrderedRequest.Kind;
@@ -25,16 +26,23 @@ import org.jspecify.annotations.Nullable;
 /// A published message stays out of the log, and leaves at the turn of its reply. Only if a later
 /// request may publish through the log, it must take that way too, or it would be overtaken.
 ///
+/// A write that fails because of the cluster [halts][#onWriteAnswered] the pipeline, so what takes
+/// effect is a prefix of it (ADR 35). Waiting requests fail here. The store asks [#isHalted] before
+/// it forwards, executes or repeats a write. The leader drops what has left already, by the
+/// [#pipelineId].
+///
 /// Used on the event loop only. Not final: a test overrides a method to plant a bug, which the
 /// simulation must find.
 public class RequestOrder {
+    /// The outcome of a request that was dropped before it had any effect.
+    public static final Outcome DROPPED = new Outcome.Overloaded(Outcome.Busy.FULL,
+            "an earlier write of this connection has failed, or the connection has closed");
+
     private static final int STEPS_MIN = 8;
     /// A sequence joins others once the waiting requests are this share of the running ones. One
     /// for each packet would cost more CPU than its early start gains.
     private static final int JOINING_SHARE_DIVISOR = 4;
     private static final int REPLY_BYTES_MIN = 64 * 1024;
-    private static final Outcome CANCELLED = new Outcome.Overloaded(Outcome.Busy.FULL,
-            "the connection closed");
 
     private final Host host;
     private final Deque<OrderedRequest> waiting = new ArrayDeque<>(1);
@@ -47,8 +55,9 @@ public class RequestOrder {
     private int repliesUntilPublished;
     /// So many of the first waiting requests have come back from a sequence, and join no other.
     private int returned;
-    /// The outcome of the writes among those; null if they start by themselves.
+    /// The outcome of all requests that have not started; null unless the pipeline is halted.
     private @Nullable Outcome failure;
+    private long pipelineId = PatientCaller.NO_PIPELINE;
     private boolean isCancelled;
     /// Whether the last sequence has changed nothing.
     private boolean wasUnchanged;
@@ -70,7 +79,13 @@ public class RequestOrder {
         long randomId();
 
         /// Passes a sequence to the store, and calls [#advance] some time after `done`.
-        void send(Sequence sequence, Consumer<Outcome> done);
+        void send(Sequence sequence, SequenceCaller done);
+    }
+
+    /// Takes the outcome of a sequence, and the times of its steps.
+    public interface SequenceCaller extends Consumer<Outcome> {
+        /// See [PatientCaller#onExecuted].
+        void onExecuted(int step, long nanos);
     }
 
     public RequestOrder(Host host) {
@@ -94,8 +109,8 @@ public class RequestOrder {
     public void advance() {
         while (!waiting.isEmpty()) {
             var next = waiting.getFirst();
-            if (isCancelled) {
-                take().accept(CANCELLED);
+            if (isCancelled || failure != null) {
+                take().accept(failure == null ? DROPPED : failure);
             } else if (!host.hasRoomFor(next, running == 0)) {
                 return;
             } else if (running > 0 && joinsGroup(next)) {
@@ -123,6 +138,35 @@ public class RequestOrder {
         advance();
     }
 
+    /// Must be called as soon as a write has its outcome. Hook for a planted bug.
+    public void onWriteAnswered(Outcome outcome) {
+        if (failure != null || !isOfCluster(outcome)) return;
+        failure = outcome.isSafeToRetry() ? outcome : DROPPED;
+    }
+
+    /// Whether the outcome is a failure of the cluster, and not the answer to a request.
+    public static boolean isOfCluster(@Nullable Outcome outcome) {
+        return outcome != null && (outcome instanceof Outcome.Unknown || outcome.isSafeToRetry());
+    }
+
+    /// Whether a write has failed, so that no other may run.
+    public boolean isHalted() { return failure != null; }
+
+    /// Begins a new pipeline, once all requests of a halted one have their replies.
+    public void resume() {
+        if (running > 0 || !waiting.isEmpty())
+            throw new IllegalStateException("requests follow a failed write");
+        failure = null;
+        returned = 0;
+        pipelineId = PatientCaller.NO_PIPELINE;
+    }
+
+    /// See [PatientCaller#pipelineId].
+    public long pipelineId() {
+        if (pipelineId == PatientCaller.NO_PIPELINE) pipelineId = host.randomId() | 1;
+        return pipelineId;
+    }
+
     /// Whether the request may start beside the running ones. Hook for a planted bug.
     protected boolean joinsGroup(OrderedRequest next) {
         return joins(group, repliesUntilPublished > 0, next);
@@ -142,12 +186,8 @@ public class RequestOrder {
         var next = take();
         if (running == 1) group = next.kind();
         if (next.kind() == Kind.MESSAGE) repliesUntilPublished = running;
-        var failed = returned > 0 && mayWrite(next) ? failure : null;
         if (returned > 0) returned--;
-        if (failed == null)
-            next.start();
-        else
-            next.accept(failed);
+        next.start();
     }
 
     // Sequences.
@@ -161,12 +201,12 @@ public class RequestOrder {
             requests.add(take());
         long after = sent.isEmpty() ? Sequence.NO_ID : sent.getLast().id;
         // An odd number differs from `NO_ID`.
-        var next = new SentSequence(host.randomId() | 1, requests);
+        var next = new SentSequence(host.randomId() | 1, requests, this::onOutcome);
         sent.addLast(next);
         group = Kind.EXCLUSIVE;
         if (next.hasDirectMessage()) repliesUntilPublished = running;
         host.send(new Sequence(next.steps, replyBytesMax, next.id, after),
-                outcome -> onOutcome(next, outcome));
+                next);
         return true;
     }
 
@@ -241,7 +281,6 @@ public class RequestOrder {
 
     /// Returns how many requests of the sequence are done.
     private int answer(SentSequence sequence, Outcome outcome) {
-        failure = null;
         if (outcome instanceof Outcome.Applied(Result.Performed performed, var _)) {
             int done = sequence.answer(performed.outcomes());
             returned = performed.declinesNext() ? 1 : 0;
@@ -249,11 +288,9 @@ public class RequestOrder {
             if (!wasSkipped) adaptLimits(performed, done, done == sequence.requests.size());
             return done;
         }
-        if (outcome instanceof Outcome.Unknown)
-            return sequence.answerInDoubt(outcome, !sent.isEmpty());
+        if (isOfCluster(outcome)) return sequence.fail(outcome);
         // No step has run. A refusal, as for a full disk, may not apply to each write.
         returned = sequence.requests.size();
-        if (!(outcome instanceof Outcome.Refused)) failure = outcome;
         return 0;
     }
 

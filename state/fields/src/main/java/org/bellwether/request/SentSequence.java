@@ -2,15 +2,16 @@ package org.bellwether.request;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreRequest;
 import org.jspecify.annotations.Nullable;
 
 /// The requests that are on their way to the leader as one `Sequence`.
-final class SentSequence {
+final class SentSequence implements RequestOrder.SequenceCaller {
     private static final Outcome READ_LOST = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
-            "no leader confirmed the read in time");
+            "no quorum confirmed the read in time");
 
     final long id;
     final List<OrderedRequest> requests;
@@ -20,8 +21,13 @@ final class SentSequence {
     Outcome outcome;
     /// The messages before this index go through the log, or that request would overtake them.
     private final int lastPublisher;
+    /// The request of each step.
+    private final List<OrderedRequest> owners;
+    private final BiConsumer<SentSequence, Outcome> done;
 
-    SentSequence(long id, List<OrderedRequest> requests) {
+    SentSequence(long id, List<OrderedRequest> requests, BiConsumer<SentSequence, Outcome> done) {
+        this.done = done;
+        this.owners = new ArrayList<>(requests.size());
         this.id = id;
         this.requests = requests;
         this.steps = new ArrayList<>(requests.size());
@@ -30,8 +36,18 @@ final class SentSequence {
             last--;
         this.lastPublisher = last;
         for (int i = 0; i < requests.size(); i++)
-            if (hasStep(i)) steps.add(requests.get(i).joinSequence());
+            if (hasStep(i)) owners.add(requests.get(i));
+        for (var owner : owners)
+            steps.add(owner.joinSequence());
     }
+
+    @Override
+    public void onExecuted(int step, long nanos) {
+        if (step < owners.size()) owners.get(step).addExecutionTime(nanos);
+    }
+
+    @Override
+    public void accept(Outcome arrived) { done.accept(this, arrived); }
 
     private boolean hasStep(int index) {
         return index < lastPublisher || requests.get(index).kind() != OrderedRequest.Kind.MESSAGE;
@@ -56,12 +72,10 @@ final class SentSequence {
         return requests.size();
     }
 
-    /// Like [#answer], for a sequence that may have run. A read before a write fails: if it ran
-    /// again, it could see that write.
-    ///
-    /// @param isFollowed whether another sequence is on its way
-    int answerInDoubt(Outcome unknown, boolean isFollowed) {
-        var all = steps.stream().map(step -> step instanceof Read ? READ_LOST : unknown).toList();
-        return answer(isFollowed ? all : all.subList(0, all.lastIndexOf(unknown) + 1));
+    /// Like [#answer], after a failure of the cluster.
+    int fail(Outcome failure) {
+        var ofReads = failure instanceof Outcome.Unknown ? READ_LOST : failure;
+        return answer(
+                steps.stream().map(step -> step instanceof Read ? ofReads : failure).toList());
     }
 }

@@ -51,7 +51,7 @@ public final class RpcServer implements FrontEnd {
         this.tls = new TlsProfile(PROTOCOLS, clientAuthorities);
         this.port = new ClientPort<>("etcd clients", host.store().limits().httpConnectionsMax(),
                 Math.min(Limits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes()));
-        this.writes = new WriteQueue(host.store(), host.loop(), port.memory(), false);
+        this.writes = new WriteQueue(host.store(), host.loop(), port.memory());
         port.requireLoginIf(host.security()::requiresLogin);
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.frontend.connections;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.memory.MemoryPool;
 import org.bellwether.memory.MemoryUse;
+import org.jspecify.annotations.Nullable;
 
 /// Limits the memory that a group of clients uses: unanswered requests, queued commands, and unread
 /// replies and messages. Each port is such a group, and all ports of a node together are another.
@@ -25,6 +27,7 @@ public final class ClientMemory {
     /// Running commands give their memory back within this time, and so do closed connections.
     private static final int EXHAUSTED_TICKS_MAX = 5;
     private static final long EVICTED_BYTES_MIN = 2 << 20;
+    private static final long SHORTAGE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
     private final long bytesMax;
     private final List<Iterable<? extends Client>> clientsByPort = new ArrayList<>();
@@ -32,6 +35,8 @@ public final class ClientMemory {
     private final ReadPermit streamTurns = new ReadPermit();
     private long bytes;
     private long recountedNanos = System.nanoTime();
+    /// Since when less than a quarter of the memory is free; null if more is.
+    private @Nullable Long shortSinceNanos;
 
     /// The group of all ports, which may be this one. Only that group uses the fields below.
     private ClientMemory all = this;
@@ -157,6 +162,18 @@ public final class ClientMemory {
     /// Whether `more` bytes would leave a quarter of the memory free.
     public boolean hasAmpleRoom(long more) {
         return hasRoom(more + Math.min(bytesMax, all.bytesMax) / 4);
+    }
+
+    /// Whether large replies wait until clients have read earlier ones. If that frees too little
+    /// for some seconds, the clients are not reading, and the replies use the rest of the memory.
+    /// The port also calls this every second, so that the end of a shortage is noticed.
+    public boolean delaysLargeReplies() {
+        if (hasAmpleRoom(0)) {
+            shortSinceNanos = null;
+            return false;
+        }
+        if (shortSinceNanos == null) shortSinceNanos = System.nanoTime();
+        return System.nanoTime() - shortSinceNanos < SHORTAGE_NANOS_MAX;
     }
 
     private boolean recountIfDue() {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// requests keep their order.
 public final class ClientWrites {
     private static final int LARGE_BYTES = 64 * 1024;
+    /// Tools such as `nc` close their side at once, and still read the reply. A client that closes
+    /// it later has given up.
+    private static final long HALF_CLOSE_NANOS = Duration.ofMillis(50).toNanos();
 
     private final WriteQueue queue;
     private final Runnable onReleased;
@@ -27,8 +30,7 @@ public final class ClientWrites {
     private boolean finishes;
     private boolean closed;
     /// When the client closed its side of the connection; null while that is open.
-    @Nullable
-    Long inputEndedNanos;
+    private @Nullable Long inputEndedNanos;
     /// Whether a write was dropped because the client has gone.
     boolean isCancelled;
 
@@ -47,6 +49,9 @@ public final class ClientWrites {
     public boolean stopsReading() {
         return held > 0 || paused;
     }
+
+    /// Whether a large request that has arrived in part must wait for others.
+    public boolean isPaused() { return paused; }
 
     /// Called after each read.
     ///
@@ -119,6 +124,14 @@ public final class ClientWrites {
 
     boolean isClosed() {
         return closed;
+    }
+
+    public boolean hasInputEnded() { return inputEndedNanos != null; }
+
+    /// Whether the client will not read the reply to a request that it sent at this time.
+    public boolean hasGivenUp(long sentNanos) {
+        return closed
+                || (inputEndedNanos != null && inputEndedNanos - sentNanos > HALF_CLOSE_NANOS);
     }
 
     /// Called when the client has closed its side. Its writes are not repeated after a failure.

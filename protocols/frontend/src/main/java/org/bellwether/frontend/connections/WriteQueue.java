@@ -20,10 +20,11 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.WriteCaller;
 import org.bellwether.request.RequestDescription;
+import org.jspecify.annotations.Nullable;
 
 /// Limits the writes of one port's clients that are in the store at the same time. Further writes
 /// wait here instead of being refused, and [ClientWrites] stops reading their connections. The
-/// queue drains whatever the clients do, because the store answers every write by its timeout.
+/// queue drains whatever the clients do, because the store answers every write.
 ///
 /// Small and large writes have a limit and a queue each, so that a client with small writes does
 /// not wait for others that send megabytes. Writes that return values, such as `GETDEL`, cannot be
@@ -42,9 +43,7 @@ public final class WriteQueue {
     /// leave half of that queue to the writes of other nodes.
     private static final int LANE_SHARE_DIVISOR = 16;
     private static final long CHECK_INTERVAL_MILLIS = 100;
-    /// Tools such as `nc` close their side at once, and still read the reply. A client that closes
-    /// it later has given up.
-    private static final long HALF_CLOSE_NANOS = Duration.ofMillis(50).toNanos();
+
     /// Incomplete large requests may take a quarter of the memory for all clients.
     private static final int INCOMPLETE_SHARE_DIVISOR = 4;
     /// Paused connections that continue at each check. Another one follows each large write.
@@ -53,7 +52,6 @@ public final class WriteQueue {
     private final KeyValueStore store;
     private final EventLoop loop;
     private final Duration timeoutMax;
-    private final boolean hasGracePeriod;
     private final Lane small;
     private final Lane large;
     private final Lane returning;
@@ -69,11 +67,8 @@ public final class WriteQueue {
     private long overtakingBytes;
     private boolean checkScheduled;
 
-    /// @param memory         of all clients of the port
-    /// @param hasGracePeriod whether the clients choose no timeouts; see [PatientCaller]
-    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory,
-            boolean hasGracePeriod) {
-        this.hasGracePeriod = hasGracePeriod;
+    /// @param memory of all clients of the port
+    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory) {
         this.memory = memory;
         this.incompleteBytesMax = memory.bytesMax() / INCOMPLETE_SHARE_DIVISOR;
         this.store = store;
@@ -101,7 +96,6 @@ public final class WriteQueue {
         if (command instanceof LeaseEdit.Renew) lane = renewals;
         var limited = timeout.compareTo(timeoutMax) < 0 ? timeout : timeoutMax;
         var write = new QueuedWrite(lane, client, bytes, valuesBytes, reply);
-        if (hasGracePeriod) write.graceNanos = timeoutMax.toNanos() - limited.toNanos();
         client.submitted(write);
         if (lane == large) write.holdObjects(PART_BYTES * RequestDescription.partCount(command));
         if (lane == inPieces) client.holdBehind(write);
@@ -201,8 +195,8 @@ public final class WriteQueue {
         /// Size of the values in the result, at most.
         final long valuesBytes;
         final Consumer<? super Outcome> reply;
-        private final long beganNanos = hasGracePeriod ? 0 : System.nanoTime();
-        long graceNanos;
+        private final @Nullable PatientCaller caller;
+        private final long beganNanos;
         private long objectBytes;
 
         QueuedWrite(Lane lane, ClientWrites client, long bytes, long valuesBytes,
@@ -212,6 +206,8 @@ public final class WriteQueue {
             this.bytes = bytes;
             this.valuesBytes = valuesBytes;
             this.reply = reply;
+            this.caller = reply instanceof PatientCaller it ? it : null;
+            this.beganNanos = caller == null ? System.nanoTime() : 0;
         }
 
         void holdObjects(long nowBytes) {
@@ -221,17 +217,22 @@ public final class WriteQueue {
 
         @Override
         public long patienceNanos() {
-            return graceNanos;
+            return caller == null ? 0 : caller.patienceNanos();
         }
-        /// As in Redis, a client without a timeout may send a command and leave. Once one of its
-        /// writes is dropped, those behind it are too.
+
+        @Override
+        public long pipelineId() { return caller == null ? NO_PIPELINE : caller.pipelineId(); }
+
+        @Override
+        public void onExecuted(int step, long nanos) {
+            if (caller != null) caller.onExecuted(step, nanos);
+        }
+
+        /// Once one of a client's writes is dropped, those behind it are too.
         @Override
         public boolean isCancelled(boolean isRepeat) {
-            if (reply instanceof CancellableCall call) return call.isCancelled(isRepeat);
-            var endedNanos = client.inputEndedNanos;
-            if (endedNanos == null) return false;
-            client.isCancelled |= isRepeat || !hasGracePeriod
-                    && (client.isClosed() || endedNanos - beganNanos > HALF_CLOSE_NANOS);
+            if (caller != null) return caller.isCancelled(isRepeat);
+            client.isCancelled |= isRepeat ? client.hasInputEnded() : client.hasGivenUp(beganNanos);
             return client.isCancelled;
         }
 
@@ -258,30 +259,22 @@ public final class WriteQueue {
         final QueuedWrite write;
         final Command command;
         final Ack ack;
-        private long deadlineNanos;
-        /// For this queue. In the store, the write has all of its grace period again.
-        private long graceNanos;
-        /// The store's delay that the deadline includes.
-        private long delayNanos = store.writeDelayNanos();
+        private final long deadlineNanos;
 
         Waiting(QueuedWrite write, Command command, Ack ack, Duration timeout) {
             this.write = write;
             this.command = command;
             this.ack = ack;
             this.deadlineNanos = System.nanoTime() + timeout.toNanos();
-            this.graceNanos = write.graceNanos;
         }
 
         Duration timeLeft() {
-            long more = Math.min(store.writeDelayNanos() - delayNanos, graceNanos);
-            delayNanos += more;
-            deadlineNanos += more;
-            graceNanos -= more;
             return Duration.ofNanos(deadlineNanos - System.nanoTime());
         }
 
         boolean mustDrop() {
-            return write.client.isClosed() || !timeLeft().isPositive();
+            return write.client.isClosed()
+                    || (!timeLeft().isPositive() && store.stalledNanos() >= write.patienceNanos());
         }
     }
 

@@ -9,6 +9,7 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -110,8 +111,11 @@ final class TransactionCommands {
             this.missing = keys.size();
         }
 
+        /// Reads the next few keys.
         void start() {
-            for (int i = 0; i < watches.length; i++) {
+            int first = watches.length - missing;
+            int end = Math.min(watches.length, first + Limits.RESP_READS_MAX);
+            for (int i = first; i < end; i++) {
                 int index = i;
                 request.read(CommandPlan.inDatabase(database, new Read.Describe(keys.get(i))),
                         outcome -> accept(index, outcome));
@@ -128,7 +132,11 @@ final class TransactionCommands {
             } else if (failure == null) {
                 failure = outcome;
             }
-            if (--missing > 0) return;
+            if (--missing > 0 && (watches.length - missing) % Limits.RESP_READS_MAX != 0) return;
+            if (missing > 0 && failure == null) {
+                start();
+                return;
+            }
             request.setFormat((_, out) -> watch(out));
             request.accept(failure == null
                     ? new Outcome.Applied(Result.Absent.ABSENT, seen)

@@ -77,7 +77,7 @@ final class ConnectionPops {
         return QueueRole.of(request.name()).isPop();
     }
 
-    private boolean isPoppingScript(RespRequest request) {
+    boolean isPoppingScript(RespRequest request) {
         return poppingScript != 0 && request.hasEffectsInReply()
                 && identityOf(request) == poppingScript;
     }

@@ -7,6 +7,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Result;
@@ -14,7 +15,9 @@ import org.bellwether.api.Sequence;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
+import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.request.OrderedRequest;
+import org.bellwether.request.QueueRole;
 import org.bellwether.request.RequestOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionStore implements RequestOrder.Host {
     private static final Outcome NO_LEADER = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
             "there is no leader, and an earlier request of this connection has waited for one");
+    /// For this time without a reply, a client that closed its side at once counts as present.
+    private static final long HALF_CLOSED_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
     private final RespPortState server;
     private final RespConnection connection;
@@ -35,6 +40,9 @@ final class ConnectionStore implements RequestOrder.Host {
     private boolean foundNoLeader;
     /// The leader's time for the last sequence, until its replies are written.
     private long sequenceMillis;
+    /// The latest request that may take a job, until its reply is written.
+    private @Nullable RespRequest lastPop;
+    private long repliedNanos = System.nanoTime();
 
     ConnectionStore(RespPortState server, RespConnection connection, ClientWrites writes,
             ClientQuota quota) {
@@ -70,6 +78,8 @@ final class ConnectionStore implements RequestOrder.Host {
 
     void afterReply(RespRequest request) {
         noteOutcome(request.outcome());
+        if (request.equals(lastPop)) lastPop = null;
+        repliedNanos = server.turnNanos();
         if (order.isIdle()) sequenceMillis = 0;
     }
 
@@ -105,14 +115,29 @@ final class ConnectionStore implements RequestOrder.Host {
     }
 
     @Override
-    public void send(Sequence sequence, Consumer<Outcome> done) {
-        write(sequence, RespRequest.TIMEOUT, outcome -> {
-            noteOutcome(outcome);
-            if (outcome instanceof Outcome.Applied(Result.Performed steps, var _)
-                    && !steps.outcomes().isEmpty())
-                sequenceMillis = steps.clockMillis();
-            done.accept(outcome);
-            connection.activate();
+    public void send(Sequence sequence, RequestOrder.SequenceCaller done) {
+        write(sequence, RespRequest.TIMEOUT, new PatientCaller() {
+            @Override
+            public long patienceNanos() { return RespRequest.TIMEOUT.toNanos(); }
+
+            @Override
+            public long pipelineId() { return order.pipelineId(); }
+
+            @Override
+            public boolean isCancelled(boolean isRepeat) { return dropsWrites(isRepeat); }
+
+            @Override
+            public void onExecuted(int step, long nanos) { done.onExecuted(step, nanos); }
+
+            @Override
+            public void accept(Outcome outcome) {
+                noteOutcome(outcome);
+                if (outcome instanceof Outcome.Applied(Result.Performed steps, var _)
+                        && !steps.outcomes().isEmpty())
+                    sequenceMillis = steps.clockMillis();
+                done.accept(outcome);
+                connection.activate();
+            }
         });
     }
 
@@ -143,6 +168,32 @@ final class ConnectionStore implements RequestOrder.Host {
             store.readAll(it, consistency, timeout, limited);
         else
             store.read(read, consistency, timeout, caller);
+    }
+
+    // A client that leaves.
+
+    void onWrite(RespRequest request) {
+        if (QueueRole.of(request.name()).isPop() || connection.pops().isPoppingScript(request))
+            lastPop = request;
+    }
+
+    boolean hasInputEnded() { return writes.hasInputEnded(); }
+
+    /// See [PatientCaller#isCancelled]. As in Redis, a client may send a write and leave.
+    boolean dropsWrites(boolean isRepeat) {
+        return order.isHalted() || (hasInputEnded() && (isRepeat || wouldLoseJob()));
+    }
+
+    /// A client that has closed only its sending side looks like one that has died, until a reply
+    /// makes the latter reset the connection.
+    private boolean wouldLoseJob() {
+        var pop = lastPop;
+        if (pop == null || pop.isAnswered()) return false;
+        long seenNanos = Math.max(pop.arrivedNanos(), repliedNanos);
+        long waitedNanos = System.nanoTime() - seenNanos;
+        return waitedNanos > (writes.hasGivenUp(seenNanos)
+                ? GracefulClose.QUIET.toNanos()
+                : HALF_CLOSED_NANOS_MAX);
     }
 
     // A missing leader.

@@ -1,7 +1,6 @@
 package org.bellwether.resp.connection;
 
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
@@ -38,6 +37,8 @@ public final class ConnectionWait {
     private boolean isFinal;
     /// Whether the next blocking command closes the connection in place of running.
     private boolean isRetired;
+    /// As in Redis, the timeout of a command begins when those before it have stopped blocking.
+    private long unblockedNanos = System.nanoTime();
 
     ConnectionWait(RespConnection connection) {
         this.connection = connection;
@@ -69,7 +70,8 @@ public final class ConnectionWait {
         var waiting = new WaitingCall(session.database(), call);
         boolean isOfGroup = call.signature().waitForm() == WaitForm.GROUP_READ;
         if (isOfGroup) groupReads.showConsumerAlive(started, waiting);
-        Consumer<Outcome> done = outcome -> onOutcome(started, outcome);
+        long waitedNanos = System.nanoTime() - Math.max(started.arrivedNanos(), unblockedNanos);
+        var done = new RequestCaller(started, waitedNanos, outcome -> onOutcome(started, outcome));
         var begun = isOfGroup && StreamWaits.claims(started.arguments())
                 ? groupReads.claimOrWait(started, waiting, done)
                 : session.server().store().await(waiting, session.reads().next(), done);
@@ -89,6 +91,11 @@ public final class ConnectionWait {
         } else {
             answered.accept(outcome);
         }
+    }
+
+    void afterReply(RespRequest answered) {
+        if (answered.step() == null && (answered.blocks() || answered.name().startsWith("wait")))
+            unblockedNanos = System.nanoTime();
     }
 
     /// Whether a command has found nothing, and waits.

@@ -96,7 +96,7 @@ final class GetBatches {
         var batches = waiting;
         waiting = new HashMap<>();
         batches.forEach((consistency, batch) -> server.store().awaitCaughtUp(consistency,
-                RespRequest.TIMEOUT, outcome -> answer(batch, outcome)));
+                RespRequest.TIMEOUT, RespRequest.patient(outcome -> answer(batch, outcome))));
     }
 
     /// The connections go on in a task of their own, because the store is calling.

@@ -73,7 +73,7 @@ final class GroupReads {
 
         void read() {
             store.write(call.asCommand(), RespRequest.TIMEOUT,
-                    outcome -> ifEmpty(outcome, this::await));
+                    RespRequest.patient(outcome -> ifEmpty(outcome, this::await)));
         }
 
         private void await() {

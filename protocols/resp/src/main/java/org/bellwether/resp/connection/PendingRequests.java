@@ -22,7 +22,7 @@ final class PendingRequests {
     private final RespBounds bounds;
     private final ConnectionStore store;
     private final RequestMemory memory;
-    private final ScriptWindow scripts = new ScriptWindow();
+    private final AdmissionShare share;
     private final Deque<RespRequest> waiting = new ArrayDeque<>();
     private final Deque<RespRequest> started = new ArrayDeque<>();
     private long startedBytes;
@@ -30,7 +30,9 @@ final class PendingRequests {
     private long readsStarted;
     private long readsAnswered;
 
-    PendingRequests(RespBounds bounds, ConnectionStore store, RequestMemory memory) {
+    PendingRequests(RespBounds bounds, ConnectionStore store, RequestMemory memory,
+            AdmissionShare share) {
+        this.share = share;
         this.bounds = bounds;
         this.store = store;
         this.memory = memory;
@@ -82,7 +84,16 @@ final class PendingRequests {
     boolean mayStart(RespRequest next) {
         return started.isEmpty() || (!isFirstAlone && started.size() < STARTED_MAX
                 && startedBytes + next.bytes() <= bounds.startedBytes() && isPipelined(next)
-                && (next.joinsTransaction() || scripts.hasRoomFor(next)));
+                && !lacksPermit(next));
+    }
+
+    /// Whether the next request waits for [Admission].
+    boolean awaitsPermit() { return !waiting.isEmpty() && lacksPermit(waiting.getFirst()); }
+
+    /// As in Redis, a client may send commands and leave. Its connection then closes at the first
+    /// reply, so the commands cannot wait for that.
+    private boolean lacksPermit(RespRequest next) {
+        return !next.joinsTransaction() && !share.hasPermitFor(next) && !store.hasInputEnded();
     }
 
     /// Asked before the request starts.
@@ -97,8 +108,12 @@ final class PendingRequests {
                 : !request.blocks() && !LargePlans.takes(request);
     }
 
-    ScriptWindow scripts() {
-        return scripts;
+    /// Drops the replies behind the last request that has a place in the order.
+    void dropLastEarlyReplies() {
+        while (!started.isEmpty() && started.getLast().earlyReply() != null) {
+            startedBytes -= started.getLast().bytes();
+            memory.release(started.removeLast());
+        }
     }
 
     /// Returns the started writes that have no outcome yet. Blocking commands do not count.
@@ -107,6 +122,9 @@ final class PendingRequests {
                 && !each.blocks() && !hasReply(each));
     }
 
+    /// Called when the connection has closed.
+    void returnPermits() { started.forEach(share::returnPermit); }
+
     boolean isIdle() {
         return started.isEmpty();
     }
@@ -114,7 +132,7 @@ final class PendingRequests {
     void onStarted(RespRequest request) {
         if (request.isRead() && !request.blocks()) readsStarted++;
         if (started.isEmpty()) isFirstAlone = !isPipelined(request);
-        scripts.onStarted(request);
+        if (!isFirstAlone) share.takePermit(request);
         add(request);
     }
 
@@ -152,7 +170,6 @@ final class PendingRequests {
 
     RespRequest removeFirst() {
         var first = started.removeFirst();
-        if (first.earlyReply() == null) scripts.onEnded(first);
         startedBytes -= first.bytes();
         var step = first.step();
         if (step != null) store.onReplied(step);

@@ -1,13 +1,11 @@
 package org.bellwether.resp.connection;
 
-import java.time.Duration;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreRequest;
 
 /// A read of keys.
-final class ReadStep extends StoreStep implements PatientCaller {
+final class ReadStep extends StoreStep {
     private final Read.Plain read;
 
     ReadStep(RespRequest request, Read.Plain read) {
@@ -40,13 +38,6 @@ final class ReadStep extends StoreStep implements PatientCaller {
     @Override
     int windowKeys() {
         return runsByItself() ? request.keyCount() : 0;
-    }
-
-    /// A Redis client chooses no timeout, so its large read waits for its turn.
-    @Override
-    public long patienceNanos() {
-        return Duration.ofMillis(request.session().limits().timeoutMillisMax())
-                .minus(request.timeout()).toNanos();
     }
 
     @Override

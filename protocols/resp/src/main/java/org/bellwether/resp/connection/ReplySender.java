@@ -6,6 +6,8 @@ import io.netty.channel.WriteBufferWaterMark;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.frontend.connections.SlicedWrites;
+import org.bellwether.redis.toolkit.OutcomeErrors;
+import org.bellwether.request.RequestOrder;
 import org.bellwether.resp.protocol.MessageOrder;
 import org.bellwether.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,8 @@ final class ReplySender {
     private boolean hasSentLast;
     /// Whether a request has failed without a reply.
     private boolean hasDroppedRequest;
+    /// Whether a write has failed, and requests are behind it.
+    private boolean hasPipelineEnded;
 
     ReplySender(Session session, PendingRequests pending, MessageOrder order,
             GracefulClose gracefulClose) {
@@ -95,13 +99,19 @@ final class ReplySender {
         }
         isSilent |= connection.pops().withholds(first, isSilent);
         if (announcesDroppedWrite(first)) return;
+        if (first.isFailedWrite() && !hasPipelineEnded) hasPipelineEnded = connection.endPipeline();
         long errors = out.errorCount();
         order.beginReply();
-        first.writeReply(out);
+        // A message outside the log is published when its reply is written.
+        if (hasPipelineEnded && first.publishes() && first.outcome() == null)
+            out.error(OutcomeErrors.of(RequestOrder.DROPPED));
+        else
+            first.writeReply(out);
         server.answered().add(first, out.errorCount() - errors, server.turnNanos());
         order.endReply(isSilent || first.isMute());
         pending.onReplied(first);
         connection.store().afterReply(first);
+        connection.blocking().afterReply(first);
     }
 
     /// A message is dropped with the requests before it, because it may tell of their changes.
@@ -141,7 +151,7 @@ final class ReplySender {
 
     /// Writes a reply although the client has disconnected, if that publishes messages.
     void finishWithoutClient(RespRequest request) {
-        hasDroppedRequest |= request.isInterrupted();
+        hasDroppedRequest |= hasPipelineEnded || request.isInterrupted();
         if (!request.isAnswered() || announcesDroppedWrite(request)
                 || !(request.hasEffectsInReply() || request.publishes()))
             return;

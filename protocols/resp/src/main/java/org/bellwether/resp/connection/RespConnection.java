@@ -46,6 +46,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private static final int BATCHED_UNSENT_BYTES_MAX = 16 * 1024;
     /// A client whose reads did not suit [GetBatches] probably sends more of that kind.
     private static final int BATCHES_SKIPPED = 64;
+    /// A connection whose write is held reads this much, to notice if its client leaves.
+    private static final int HELD_READ_BYTES_MAX = 16 * 1024;
 
     private final RespPortState server;
     private final RequestReader reader;
@@ -53,6 +55,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final ClientQuota quota;
     private final ClientWrites writes;
     private final ConnectionStore store;
+    private final AdmissionShare share;
     private final ConnectionWait blocking = new ConnectionWait(this);
     private final RequestMemory memory;
     private final ConnectionPops pops;
@@ -90,7 +93,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         this.writes = new ClientWrites(server.writes(), this::activate);
         this.memory = new RequestMemory(server, this, quota);
         this.store = new ConnectionStore(server, this, writes, quota);
-        this.pending = new PendingRequests(server.bounds(), store, memory);
+        this.share = new AdmissionShare(server.admission());
+        this.pending = new PendingRequests(server.bounds(), store, memory, share);
         this.unreadReplies = new UnreadReplies(server.memory(), this, this::activate);
         this.timeouts = new ConnectionTimeouts(this, reader, pending, gracefulClose);
     }
@@ -124,17 +128,25 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        // As in Redis, a client may send commands and leave.
         try {
-            store.order().advance();
+            startLastRequests();
         } finally {
             onClosed();
         }
     }
 
+    /// As in Redis, a client may send commands and leave.
+    private void startLastRequests() {
+        writes.onInputEnd();
+        while (!pending.isIdle() && startNext())
+            continue;
+        store.order().advance();
+    }
+
     private void onClosed() {
         closed = true;
         dropUnsent();
+        pending.returnPermits();
         blocking.onClientGone();
         pops.onClosed();
         sender().release();
@@ -239,6 +251,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private boolean mayStart(@Nullable RespRequest next) {
         return !holdsReplies && !server.node().pause().holds(next) && !pops.holds(next)
                 && !server.turnLimit().isReached() && !isClogged() && !writes.isHeld()
+                && !store.order().isHalted()
                 && (pending.isIdle() || !quota.isFull(writes.expectedBytes()));
     }
 
@@ -337,7 +350,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
                     send();
                     store.order().advance();
                 } while (pending.isFirstAnswered() && !isClogged());
-                if (!ending && writes.stopsReading()) socket().setReading(false);
+                if (!ending && isHeldBack()) socket().setReading(false);
                 recount();
             } catch (Throwable broken) {
                 exceptionCaught(context(), broken);
@@ -368,7 +381,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private void advance() {
         do {
             sender().writeReplies();
-            startWaiting();
+            while (startNext())
+                continue;
             store.order().advance();
         } while (pending.isFirstAnswered() && !isClogged());
     }
@@ -397,15 +411,28 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
                 && request.isInterrupted();
     }
 
-    private void startWaiting() {
-        for (var next = next(); next != null; next = next()) {
-            next.setStarted(server.turnNanos());
-            initialized(dispatcher).start(next);
-        }
+    private boolean startNext() {
+        var next = mayStart(pending.firstWaiting()) ? pending.next() : null;
+        if (next == null) return false;
+        next.setStarted(server.turnNanos());
+        initialized(dispatcher).start(next);
+        return true;
     }
 
-    private @Nullable RespRequest next() {
-        return mayStart(pending.firstWaiting()) ? pending.next() : null;
+    /// Called before the error of a write that has failed because of the cluster. Requests behind it
+    /// must not run, and only a closed connection tells the client where its pipeline has ended.
+    ///
+    /// @return whether there are such requests
+    boolean endPipeline() {
+        if (pending.isEmpty() && !reader.isUnderway() && !reader.hasUnparsed()) {
+            store.order().resume();
+            return false;
+        }
+        // A client that resends what has no reply must resend a transaction with its `MULTI`.
+        if (session().multi().isOpen()) pending.dropLastEarlyReplies();
+        gracefulClose.expectInput();
+        endAfterThis();
+        return true;
     }
 
     private void send() {
@@ -422,9 +449,18 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         }
     }
 
+    private boolean isHeldBack() {
+        return writes.isPaused() || (writes.isHeld() && !mayBeLastRequest()
+                && memory.argumentBytes() + reader.heldBytes() > HELD_READ_BYTES_MAX);
+    }
+
+    /// Whether nothing has arrived behind the only request. If that fails, [#endPipeline] must know
+    /// whether anything follows.
+    private boolean mayBeLastRequest() { return pending.size() == 1 && !reader.isUnderway(); }
+
     /// Whether nothing more is read from the socket for the moment.
     private boolean isFull() {
-        if (writes.stopsReading() || reader.hasUnparsed() || reader.hasUsedUpTurn()) return true;
+        if (isHeldBack() || reader.hasUnparsed() || reader.hasUsedUpTurn()) return true;
         var bounds = server.bounds();
         boolean authenticated = session().auth().isAuthenticated();
         // Only a connection that reads notices that its client is gone.
@@ -433,6 +469,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         int bytesMax = authenticated
                 ? bounds.pipelineBytes()
                 : RequestLimits.beforeAuth().requestBytesMax();
+        if (authenticated && mayBeLastRequest()) return !channel().isWritable();
         return pending.size() >= bounds.pipelineMax() || memory.argumentBytes() > bytesMax
                 || !channel().isWritable() || !pending.isEmpty() && server.memory().isScarce();
     }
@@ -469,7 +506,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // The commands before a reset run, like those before a close.
-        if (cause instanceof IOException) store.order().advance();
+        if (cause instanceof IOException) startLastRequests();
         fail(cause);
     }
 
@@ -601,9 +638,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         pending.onWaitEnded(request);
     }
 
-    public ScriptWindow scriptWindow() {
-        return pending.scripts();
-    }
+    public AdmissionShare share() { return share; }
+
+    /// Whether a request waits because the store is busy with earlier ones.
+    public boolean awaitsAdmission() { return writes.stopsReading() || pending.awaitsPermit(); }
 
     /// Whether a command waits for data, for replicas, or for the end of a pause.
     public boolean isBlocked() {

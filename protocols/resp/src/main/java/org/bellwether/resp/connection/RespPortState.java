@@ -63,6 +63,7 @@ public final class RespPortState {
     private final ClientPort<RespConnection> clientPort;
     private final ClientDismissal dismissal;
     private final WriteQueue writes;
+    private final Admission admission = new Admission();
     private final Cursors cursors = new Cursors();
     private final ReplicaWaits replicaWaits;
     private final RespNode node;
@@ -118,7 +119,7 @@ public final class RespPortState {
                 setup.bounds().heldBytesMax());
         this.answered = new AnsweredRequests(node, clientPort);
         this.dismissal = new ClientDismissal(clientPort, node);
-        this.writes = new WriteQueue(store, loop, clientPort.memory(), true);
+        this.writes = new WriteQueue(store, loop, clientPort.memory());
         this.getBatches = new GetBatches(this, answered);
     }
 
@@ -253,6 +254,7 @@ public final class RespPortState {
         for (var connection : connections())
             connection.closeIfStale(now, idleTimeout);
         clientPort.logRefusals();
+        var _ = memory().delaysLargeReplies();
     }
 
     public ClientDismissal dismissal() {
@@ -283,6 +285,8 @@ public final class RespPortState {
     GetBatches getBatches() {
         return getBatches;
     }
+
+    Admission admission() { return admission; }
 
     WriteQueue writes() {
         return writes;

@@ -9,6 +9,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.frontend.connections.LargeRequest;
@@ -20,6 +21,7 @@ import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.request.RequestOrder;
 import org.bellwether.resp.permissions.Denial;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// [RequestMemory] takes and releases the memory of a request, [RequestTracking] serves clients
 /// that cache keys, and [AnsweredRequests] keeps the statistics.
 public final class RespRequest implements Consumer<Outcome> {
-    /// HTTP requests have the same default timeout.
+    /// A request fails when it has waited, and the quorum has stalled, for this time.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -68,10 +70,13 @@ public final class RespRequest implements Consumer<Outcome> {
     private boolean mute;
     private long arrivedNanos;
     private long startedNanos;
+    private long executionNanos;
     private @Nullable RequestTracking tracking;
     /// See [#excessOfWrite].
     private @Nullable String excess;
 
+    // Only AdmissionShare changes this field.
+    long permitNanos;
     // Only RequestMemory changes these two fields.
     long resultBytes;
     @Nullable
@@ -254,6 +259,7 @@ public final class RespRequest implements Consumer<Outcome> {
     void submit(StoreStep only) {
         if (step != null) throw new IllegalStateException(name() + " has two steps");
         step = only;
+        if (writes) connection.store().onWrite(this);
         connection.store().order().add(only);
         connection.activate();
     }
@@ -276,7 +282,17 @@ public final class RespRequest implements Consumer<Outcome> {
 
     /// Like [#read(Read, Consumer)], for a caller that shows only what the client may see.
     public void readUnchecked(Read read, Consumer<? super Outcome> callback) {
-        connection.store().read(read, timeout(), callback);
+        connection.store().read(read, timeout(), caller(callback));
+    }
+
+    /// Returns the caller with which a command of several steps waits for a busy store.
+    public PatientCaller caller(Consumer<? super Outcome> callback) {
+        return new RequestCaller(this, 0, callback);
+    }
+
+    /// Returns a caller that waits for a busy store, on behalf of several requests.
+    public static PatientCaller patient(Consumer<? super Outcome> callback) {
+        return PatientCaller.of(TIMEOUT.toNanos(), callback);
     }
 
     /// Answers the request if it is forbidden.
@@ -423,6 +439,7 @@ public final class RespRequest implements Consumer<Outcome> {
         requireUnanswered();
         var result = tracking == null ? ofStore : tracking.withoutProbe(ofStore);
         if (writes && format != ReplyFormats.VALUE) result = withoutValue(result);
+        if (writes) connection.store().order().onWriteAnswered(result);
         var memory = connection.memory();
         outcome = isFinal ? memory.keepWrite(this, result) : memory.keepRead(this, result);
         if (outcome instanceof Outcome.Applied(var found, var _))
@@ -436,6 +453,7 @@ public final class RespRequest implements Consumer<Outcome> {
 
     private void onAnswered() {
         state = State.ANSWERED;
+        connection.share().returnPermit(this);
         if (blocks) connection.onWaitEnded(this);
         renewTracking();
         connection.activate();
@@ -579,9 +597,16 @@ public final class RespRequest implements Consumer<Outcome> {
 
     /// Whether the request has failed because of a failover or an overload.
     boolean isInterrupted() {
-        return outcome instanceof Outcome.Unknown || outcome instanceof Outcome.NotLeader
-                || outcome instanceof Outcome.Overloaded;
+        return RequestOrder.isOfCluster(outcome);
     }
+
+    /// Whether the request has halted its pipeline, or is a write behind one that has.
+    boolean isFailedWrite() { return writes && isInterrupted(); }
+
+    void addExecutionTime(long nanos) { executionNanos += nanos; }
+
+    /// Returns the time that the nodes have spent on the request, without its waits.
+    public long executionNanos() { return executionNanos; }
 
     /// Whether the reply is dropped, because the client has switched replies off.
     boolean isMute() {

@@ -1,6 +1,7 @@
 package org.bellwether.resp.connection;
 
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.StoreRequest;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The part of a request that goes to the store, in its place in the `RequestOrder`. It is itself
 /// the callback of the store, which asks it for the memory of a result.
-abstract sealed class StoreStep implements OrderedRequest, ReadCaller
+abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCaller
         permits ReadStep, WriteStep, ReadingScriptStep, MessageStep {
     final RespRequest request;
     private final boolean isAllowedInPause;
@@ -73,6 +74,30 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller
     /// Returns the number of keys that the step has in the [ReadWindow].
     int windowKeys() {
         return 0;
+    }
+
+    @Override
+    public long patienceNanos() { return request.timeout().toNanos(); }
+
+    @Override
+    public final long pipelineId() { return connection().store().order().pipelineId(); }
+
+    @Override
+    public final boolean isCancelled(boolean isRepeat) {
+        return connection().store().dropsWrites(isRepeat);
+    }
+
+    @Override
+    public final void onExecuted(int step, long nanos) { addExecutionTime(nanos); }
+
+    @Override
+    public final void addExecutionTime(long nanos) { request.addExecutionTime(nanos); }
+
+    /// A large value has its memory reserved.
+    @Override
+    public final boolean awaitsMemory() {
+        return request.large == null && request.isWanted()
+                && request.session().server().memory().delaysLargeReplies();
     }
 
     @Override

@@ -30,6 +30,9 @@ final class WriteStep extends StoreStep {
     }
 
     @Override
+    public long patienceNanos() { return timeout.toNanos(); }
+
+    @Override
     public boolean isLocal() {
         return false;
     }

@@ -19,7 +19,7 @@ public final class CursorSearch implements Consumer<Outcome> {
     private final Bytes prefix;
     private final long cursor;
     private final Consumer<@Nullable Bytes> found;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private boolean fromStart;
 
     private CursorSearch(RespRequest request, Bytes prefix, long cursor,
@@ -28,6 +28,7 @@ public final class CursorSearch implements Consumer<Outcome> {
         this.prefix = prefix;
         this.cursor = cursor;
         this.found = found;
+        this.startNanos = request.executionNanos();
     }
 
     /// Refuses the request if the search takes too long.
@@ -62,7 +63,7 @@ public final class CursorSearch implements Consumer<Outcome> {
         if (last) {
             found.accept(null);
         } else if (!request.isWanted()
-                || System.nanoTime() - startNanos > RespRequest.TIMEOUT.toNanos()) {
+                || request.executionNanos() - startNanos > RespRequest.TIMEOUT.toNanos()) {
             request.refuse(new CommandError(
                     "ERR invalid cursor: it is from another node, and its key was not found"
                             + " in time; start again with 0"));

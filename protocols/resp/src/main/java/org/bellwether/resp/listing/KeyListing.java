@@ -79,7 +79,7 @@ public final class KeyListing implements Consumer<Outcome> {
 
     private void scan(Read.ScanDatabase scan, Consumer<? super Outcome> done) {
         if (listing != null) {
-            listing.scan(scan, RespRequest.TIMEOUT, done);
+            listing.scan(scan, RespRequest.TIMEOUT, request.caller(done));
             return;
         }
         request.readUnchecked(scan, outcome -> {
@@ -101,7 +101,7 @@ public final class KeyListing implements Consumer<Outcome> {
                 opened -> {
                     listing = opened;
                     readPage(null);
-                }, this::finish);
+                }, request.caller(this::finish));
     }
 
     @Override

@@ -144,7 +144,7 @@ public final class ClientScript implements PoppingScript {
                     session.tracking().onOwnRevisions(before, after);
                 var share = Duration.ofNanos(time.toNanos() / Math.max(1, scriptCalls.size()));
                 for (var call : scriptCalls)
-                    session.connection().scriptWindow().onRan(call, share);
+                    session.connection().share().onScriptRan(call, share);
                 return accept(inner, out);
             }
             case ScriptOutput.Finished(var all, var _, var _) when all.size() != calls.size() ->

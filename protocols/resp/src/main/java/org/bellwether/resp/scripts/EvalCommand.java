@@ -94,7 +94,7 @@ record EvalCommand(NodeScripts scripts, Source source,
         public String error(Outcome outcome) {
             if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)
                     && over.unit().equals("ms")) {
-                request.session().connection().scriptWindow().onRan(request.arguments(),
+                request.session().connection().share().onScriptRan(request.arguments(),
                         Duration.ofMillis(over.limit()));
             }
             return ReplyFormat.super.error(outcome);

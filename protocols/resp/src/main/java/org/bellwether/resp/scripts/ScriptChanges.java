@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// the changes that wait meanwhile become the next one. If another node's change comes first, they are made again.
 final class ScriptChanges {
     private static final int WAITING_MAX = Limits.RESP_CONNECTIONS_MAX;
+    /// On a busy cluster, a single attempt can outlast the timeout.
+    private static final int LATE_ATTEMPTS_MAX = 100;
     private static final Outcome OVERTAKEN = new Outcome.Unknown(
             "the cluster version has changed meanwhile");
 
@@ -85,6 +87,7 @@ final class ScriptChanges {
         private final List<Change> changes;
         private final @Nullable String[] refusals;
         private final long deadlineNanos = System.nanoTime() + RespRequest.TIMEOUT.toNanos();
+        private int lateAttempts;
 
         Round(KeyValueStore store, List<Change> changes) {
             this.store = store;
@@ -106,14 +109,14 @@ final class ScriptChanges {
                 finish(caughtUp);
                 return;
             }
-            store.write(command, timeLeft(), outcome -> {
+            store.write(command, timeLeft(), RespRequest.patient(outcome -> {
                 if (outcome instanceof Outcome.Applied)
                     catchUp(_ -> finish(isOvertaken(command) ? OVERTAKEN : outcome));
                 else if (outcome instanceof Outcome.Refused(Refusal.Conflict _))
                     catchUp(again -> onConflict(before, outcome, again));
                 else
                     finish(outcome);
-            });
+            }));
         }
 
         /// Whether another node may have moved the scripts to the tables without this change.
@@ -139,7 +142,8 @@ final class ScriptChanges {
             } else if (scripts.loaded(store).origin().equals(before)) {
                 // The cluster's rules do not allow scripts yet.
                 finish(conflict);
-            } else if (System.nanoTime() - deadlineNanos < 0) {
+            } else if (System.nanoTime() - deadlineNanos < 0
+                    || ++lateAttempts <= LATE_ATTEMPTS_MAX) {
                 attempt(caughtUp);
             } else {
                 finish(new Outcome.Overloaded(Outcome.Busy.FULL,
@@ -161,7 +165,7 @@ final class ScriptChanges {
 
         /// Waits until this node has applied what the leader has committed.
         void catchUp(Consumer<Outcome> then) {
-            store.awaitCaughtUp(Consistency.LINEARIZABLE, timeLeft(), then);
+            store.awaitCaughtUp(Consistency.LINEARIZABLE, timeLeft(), RespRequest.patient(then));
         }
     }
 }

@@ -66,6 +66,9 @@ public interface NodeContext {
     /// Returns the outcome that tells a caller why the node cannot serve it at this moment.
     Outcome.Overloaded notReady();
 
+    /// See [org.bellwether.api.KeyValueStore#stalledNanos].
+    long stalledNanos();
+
     /// Asks the node to dispatch its waiting writes, reads and messages at the end of this turn of
     /// the loop. Further calls in the same turn have no effect.
     void scheduleTurn();

@@ -24,6 +24,7 @@ import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
@@ -333,8 +334,9 @@ public final class MembershipChanges {
     }
 
     void expire(long nowNanos) {
-        PendingCall.expire(pending, nowNanos, new Outcome.Overloaded(Busy.FULL,
-                "an earlier membership change did not finish in time"));
+        PendingCall.expire(pending, TimeoutCheck.ofDeadlines(nowNanos),
+                new Outcome.Overloaded(Busy.FULL,
+                        "an earlier membership change did not finish in time"));
         pending.removeIf(PendingCall::isAnswered);
     }
 }

@@ -49,6 +49,16 @@ final class HeldReads {
         loop.schedule(time, () -> resume(connection));
     }
 
+    /// Holds back the later reads of a connection until this one has its view. Otherwise they could
+    /// show older data than it does.
+    void awaitView(PendingRead read) {
+        var caller = read.readCaller();
+        if (caller == null) return;
+        var connection = connectionOf(caller);
+        waiting.computeIfAbsent(connection, _ -> new ArrayList<>());
+        read.onViewTaken = () -> loop.execute(() -> resume(connection));
+    }
+
     private static Object connectionOf(ReadCaller caller) {
         var connection = caller.connection();
         return connection == null ? caller : connection;

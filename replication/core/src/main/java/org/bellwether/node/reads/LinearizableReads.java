@@ -9,6 +9,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.jspecify.annotations.Nullable;
 
 /// Linearizable reads. Those of one loop turn share a ticket, and wait until Raft releases it.
@@ -44,7 +45,7 @@ final class LinearizableReads {
 
     /// @param confirmed number of confirmed reads that wait elsewhere; the limit includes them
     void add(PendingRead read, int confirmed) {
-        if (size + confirmed >= limits.pendingReadsMax()) {
+        if (size + confirmed >= limits.pendingReadsMax() && !read.isPatient()) {
             read.answer(new Outcome.Overloaded(Outcome.Busy.FULL,
                     size + confirmed + " reads are waiting"));
             return;
@@ -82,9 +83,9 @@ final class LinearizableReads {
     }
 
     /// Answers overdue reads. Their tickets stay, since they may still prove freshness.
-    void expire(long nowNanos, Outcome late) {
+    void expire(TimeoutCheck now, Outcome late) {
         for (var batch : batches)
-            PendingCall.expire(batch.reads, nowNanos, late);
+            PendingCall.expire(batch.reads, now, late);
         // If several tickets have no waiting reads, the newest is enough: it proves more.
         while (batches.size() > 1 && batches.getFirst().isAnswered())
             size -= batches.removeFirst().reads.size();

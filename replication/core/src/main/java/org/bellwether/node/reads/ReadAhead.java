@@ -21,6 +21,7 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Entry;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestPart;
@@ -90,7 +91,7 @@ final class ReadAhead {
     }
 
     private void add(PendingRead read, Read.Plain plain, boolean fetches) {
-        if (size >= limits.pendingReadsMax()) {
+        if (size >= limits.pendingReadsMax() && !read.isPatient()) {
             read.answer(new Outcome.Overloaded(Busy.FULL,
                     size + " reads wait for the storage engine's disk"));
             return;
@@ -195,9 +196,9 @@ final class ReadAhead {
                 });
     }
 
-    void expire(long nowNanos) {
+    void expire(TimeoutCheck now) {
         if (size == 0) return;
-        PendingCall.expire(all(), nowNanos, new Outcome.Overloaded(Busy.NOT_READY,
+        PendingCall.expire(all(), now, new Outcome.Overloaded(Busy.NOT_READY,
                 "this node's disk has not read the key in time"));
         for (var key : List.copyOf(queues.keySet()))
             answerFirst(key);

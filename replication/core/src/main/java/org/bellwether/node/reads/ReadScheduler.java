@@ -12,6 +12,7 @@ import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
@@ -25,6 +26,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,9 @@ final class ReadScheduler {
     private static final int LOOP_KEYS_MAX = Limits.RESP_ARGUMENTS_MAX;
     /// Also bounds the depth of the stack if each answer asks for the next page.
     private static final int RANGE_BYTES_MIN = 8 * 1024;
+    /// A larger result waits while clients hold much memory.
+    private static final int SMALL_RESULT_BYTES_MAX = 16 * 1024;
+    private static final Duration MEMORY_RETRY = Duration.ofMillis(10);
 
     private final RowStorage storage;
     private final Limits limits;
@@ -103,7 +108,8 @@ final class ReadScheduler {
         var outcome = caller == null ? null : refusal(read, caller);
         if (outcome == null) {
             outcome = lookUp(read, caller, false);
-            if (outcome == null || hasFoundExpiredKey(0)) return false;
+            if (outcome == null || hasFoundExpiredKey(0) || awaitsMemory(caller, outcome))
+                return false;
         }
         if (isTooSlowForLoop(read, outcome)) {
             readLong(read, new PendingRead(read, deadlines.nanosAfter(timeout), reply), outcome);
@@ -135,14 +141,23 @@ final class ReadScheduler {
     /// @param refused the outcome on the event loop
     private void readLong(Read.Plain plain, PendingRead read, Outcome refused) {
         long bytes = Machine.largeValueBytes(refused);
-        if (bytes == 0 || !held.await(read, bytes))
-            background.readLong.accept(plain, read);
+        if (bytes == 0 || !held.await(read, bytes)) readInBackground(plain, read);
+    }
+
+    private void readInBackground(Read.Plain plain, PendingRead read) {
+        background.readLong.accept(plain, read);
+        if (read.onViewTaken != null) held.awaitView(read);
+    }
+
+    private static boolean awaitsMemory(@Nullable ReadCaller caller, Outcome found) {
+        return caller != null && found.valueBytes() > SMALL_RESULT_BYTES_MAX
+                && caller.awaitsMemory();
     }
 
     void add(PendingRead read) {
         if (size == 0 && mayAnswer(read)) {
             answer(read);
-        } else if (size >= limits.pendingReadsMax()) {
+        } else if (size >= limits.pendingReadsMax() && !read.isPatient()) {
             read.answer(new Outcome.Overloaded(Busy.FULL, size + " reads wait for their turn"));
         } else {
             if (waiting.isEmpty()) waiting.add(new ArrayList<>());
@@ -275,7 +290,9 @@ final class ReadScheduler {
         machine.takeEarliestEnd();
         DryRun.Run run;
         try {
+            long beganNanos = loop.nanoTime();
             run = machine.dryRun().run(context.scriptRunner(), code);
+            read.onExecuted(0, loop.nanoTime() - beganNanos);
         } catch (StorageException broken) {
             read.answer(context.notReady());
             throw broken;
@@ -291,19 +308,24 @@ final class ReadScheduler {
     private void answer(PendingRead read, Read.Plain plain) {
         var caller = read.readCaller();
         var refusal = caller == null ? null : refusal(plain, caller);
-        if (refusal != null) {
+        if ((read.isLarge || refusal != null) && read.awaitsMemory()) {
+            held.delay(read, MEMORY_RETRY);
+        } else if (refusal != null) {
             read.answer(refusal);
         } else if (!read.rowsLoaded && caller != null && readAhead.holdsBack(caller)) {
             usedBytes += Limits.TURN_READ_BYTES_MIN;
             readAhead.addBehindEarlier(read, plain);
         } else if (plain.parts() > LOOP_KEYS_MAX) {
-            background.readLong.accept(plain, read);
+            readInBackground(plain, read);
         } else {
             var found = read.rowsLoaded || readAhead.isInMemory(plain) ? lookUp(read, plain) : null;
             if (found != null && isTooSlowForLoop(plain, found)) {
                 readLong(plain, read, found);
             } else if (found != null && hasFoundExpiredKey(read.attempts++)) {
                 held.delay(read, ExpiryWait.RETRY);
+            } else if (found != null && awaitsMemory(caller, found)) {
+                read.isLarge = true;
+                held.delay(read, MEMORY_RETRY);
             } else if (found != null) {
                 read.answer(found);
             } else {
@@ -343,7 +365,10 @@ final class ReadScheduler {
             usedBytes += (long) Limits.TURN_READ_BYTES_MIN * keys.size();
         } else if (isQuery(read)) {
             var budget = slicing.budget(loop);
+            long beganNanos = loop.nanoTime();
             found = machine.read(read, budget);
+            if (caller instanceof PatientCaller timed)
+                timed.onExecuted(0, loop.nanoTime() - beganNanos);
             steps = budget.steps();
             usedBytes += Limits.TURN_READ_BYTES_MIN;
         } else {
@@ -369,9 +394,9 @@ final class ReadScheduler {
     }
 
     /// Answers overdue reads. They keep their places.
-    void expire(long nowNanos) {
+    void expire(TimeoutCheck now) {
         if (size == 0) return;
-        PendingCall.expire(all(), nowNanos, new Outcome.Overloaded(Busy.FULL,
+        PendingCall.expire(all(), now, new Outcome.Overloaded(Busy.FULL,
                 "too many reads were to be answered before this one"));
     }
 

@@ -21,6 +21,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.node.watches.Watches;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -233,18 +234,29 @@ public final class Reads {
         return linearizable.size() + afterWrite.size() + readAhead.size() + scheduler.size();
     }
 
-    public void expire(long nowNanos, boolean isBlockedByDisk) {
-        var why = isBlockedByDisk
-                ? "this node's disk does not answer; use another node"
-                : "no leader confirmed the read in time, or this node is too far behind";
-        linearizable.expire(nowNanos, new Outcome.Overloaded(Busy.NO_LEADER, why));
-        afterWrite.expire(nowNanos);
-        readAhead.expire(nowNanos);
-        scheduler.expire(nowNanos);
-        watches.onHeartbeat(nowNanos);
-        PendingCall.expire(behindReadsWithoutLease(), nowNanos, new Outcome.Overloaded(
+    public void expire(TimeoutCheck now, boolean isBlockedByDisk) {
+        linearizable.expire(now, whyNotConfirmed(isBlockedByDisk));
+        afterWrite.expire(now);
+        readAhead.expire(now);
+        scheduler.expire(now);
+        watches.onHeartbeat(now.nanos());
+        PendingCall.expire(behindReadsWithoutLease(), now, new Outcome.Overloaded(
                 Busy.NO_LEADER, "no leader confirmed an earlier read in time"));
         withoutLease.values().removeIf(PendingCall::isAnswered);
+    }
+
+    private Outcome whyNotConfirmed(boolean isBlockedByDisk) {
+        if (isBlockedByDisk)
+            return new Outcome.Overloaded(Busy.NO_LEADER,
+                    "this node's disk does not answer; use another node");
+        var raft = context.raft();
+        if (raft == null || raft.leader() == null)
+            return new Outcome.Overloaded(Busy.NO_LEADER, "no leader confirmed the read in time");
+        return storage.appliedIndex() < raft.commitIndex()
+                ? new Outcome.Overloaded(Busy.NOT_READY,
+                        "this node has not caught up with the leader in time")
+                : new Outcome.Overloaded(Busy.NO_LEADER,
+                        "no quorum confirmed the read in time, or this node is too far behind");
     }
 
     private List<PendingRead> behindReadsWithoutLease() {

@@ -13,6 +13,7 @@ import org.bellwether.api.Token;
 import org.bellwether.node.config.ClusterEpoch;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
 
@@ -48,7 +49,7 @@ final class ReadsAfterWrite {
             Consumer<? super Outcome> reply) {
         var call = new Waiting(read, consistency, deadlineNanos, reply);
         if (answerIfDecided(raft, call)) return;
-        if (waiting.size() >= limits.pendingReadsMax()) {
+        if (waiting.size() >= limits.pendingReadsMax() && !call.isPatient()) {
             call.answer(new Outcome.Overloaded(Outcome.Busy.FULL,
                     waiting.size() + " reads wait for writes that this node has not applied"));
         } else {
@@ -118,9 +119,9 @@ final class ReadsAfterWrite {
         PendingCall.answerAll(all, outcome);
     }
 
-    void expire(long nowNanos) {
+    void expire(TimeoutCheck now) {
         if (waiting.isEmpty()) return;
-        PendingCall.expire(List.copyOf(waiting), nowNanos, new Outcome.Overloaded(
+        PendingCall.expire(List.copyOf(waiting), now, new Outcome.Overloaded(
                 Outcome.Busy.NOT_READY,
                 "this node has not applied that write in time; it is at revision "
                         + storage.revision()));

@@ -16,8 +16,4 @@ public record Deadlines(Loop loop, Limits limits) {
         return loop.nanoTime() + millis * 1_000_000;
     }
 
-    /// Returns by how many nanoseconds a timeout can grow before it reaches its limit.
-    public long graceNanos(Duration timeout) {
-        return Duration.ofMillis(limits.timeoutMillisMax()).minus(timeout).toNanos();
-    }
 }

@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A caller that waits for an outcome. Only the first answer counts.
 public class PendingCall {
-    /// Moves while a read waits for the memory of its caller, and by [#postpone].
+    /// Moves while a read waits for the memory of its caller.
     public long deadlineNanos;
-    private long postponedNanos;
     private @Nullable Consumer<? super Outcome> reply;
 
     public PendingCall(long deadlineNanos, Consumer<? super Outcome> reply) {
@@ -22,7 +21,6 @@ public class PendingCall {
     /// Takes over the caller of another call, which then counts as answered.
     PendingCall(PendingCall other) {
         this.deadlineNanos = other.deadlineNanos;
-        this.postponedNanos = other.postponedNanos;
         this.reply = other.takeReply();
     }
 
@@ -58,32 +56,31 @@ public class PendingCall {
         return reply instanceof PatientCaller caller && caller.isCancelled(isRepeat);
     }
 
-    public final boolean isOverdue(long nowNanos) {
-        return nowNanos - deadlineNanos >= 0;
+    public final boolean isPastDeadline(long nowNanos) { return nowNanos - deadlineNanos >= 0; }
+
+    /// Whether the caller waits no longer; see [PatientCaller].
+    public final boolean isOverdue(TimeoutCheck now) {
+        return isPastDeadline(now.nanos()) && now.stalledNanos() >= patienceNanos();
     }
 
-    /// Returns by how many nanoseconds [#postpone] can still move the deadline.
-    public final long graceNanos() {
-        return reply == null ? 0 : Math.max(0, PatientCaller.patienceOf(reply) - postponedNanos);
+    /// See [PatientCaller#patienceNanos].
+    public final long patienceNanos() {
+        return reply == null ? 0 : PatientCaller.patienceOf(reply);
     }
 
-    /// Called when the caller's turn has come. Under overload, its grace period is nearly used up
-    /// by then, and every write would time out shortly before its end.
-    ///
-    /// @param extraMillis beyond the grace period that the caller had at first; only for a
-    ///                    [PatientCaller]
-    public final void renewGracePeriod(long extraMillis) {
-        if (reply != null && PatientCaller.patienceOf(reply) > 0)
-            postponedNanos = -extraMillis * 1_000_000;
+    /// Whether the caller limits its own requests, so that no full queue may refuse this one.
+    public final boolean isPatient() { return patienceNanos() > 0; }
+
+    /// See [PatientCaller#pipelineId].
+    public final long pipelineId() {
+        return reply instanceof PatientCaller caller
+                ? caller.pipelineId()
+                : PatientCaller.NO_PIPELINE;
     }
 
-    /// Moves the deadlines of those calls that have a [PatientCaller].
-    public static void postpone(Iterable<? extends PendingCall> calls, long nanos) {
-        for (PendingCall call : calls) {
-            long more = Math.min(nanos, call.graceNanos());
-            call.deadlineNanos += more;
-            call.postponedNanos += more;
-        }
+    /// See [PatientCaller#onExecuted].
+    public final void onExecuted(int step, long nanos) {
+        if (reply instanceof PatientCaller caller) caller.onExecuted(step, nanos);
     }
 
     /// Returns the caller if it gives details about its read.
@@ -91,11 +88,11 @@ public class PendingCall {
         return reply instanceof ReadCaller caller ? caller : null;
     }
 
-    /// Answers those calls whose deadline has passed. They stay in the collection, which must not change meanwhile.
-    public static void expire(Iterable<? extends PendingCall> calls, long nowNanos,
+    /// Answers the overdue calls. They stay in the collection, which must not change meanwhile.
+    public static void expire(Iterable<? extends PendingCall> calls, TimeoutCheck now,
             Outcome outcome) {
         for (var call : calls) {
-            if (call.isOverdue(nowNanos)) call.answer(outcome);
+            if (call.isOverdue(now)) call.answer(outcome);
         }
     }
 

@@ -3,6 +3,7 @@ package org.bellwether.node.requests;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.jspecify.annotations.Nullable;
 
 /// A read that waits for its outcome.
 public class PendingRead extends PendingCall {
@@ -11,10 +12,20 @@ public class PendingRead extends PendingCall {
     public boolean rowsLoaded;
     /// How often the read was performed. It is repeated while it finds a key that has just expired.
     public int attempts;
+    /// Whether its result has proved large while memory was short.
+    public boolean isLarge;
+    /// Not null while a slow read waits for its view of the data. It runs when that wait ends.
+    public @Nullable Runnable onViewTaken;
 
     public PendingRead(Read read, long deadlineNanos, Consumer<? super Outcome> reply) {
         super(deadlineNanos, reply);
         this.read = read;
+    }
+
+    /// See [org.bellwether.api.ReadCaller#awaitsMemory].
+    public boolean awaitsMemory() {
+        var caller = readCaller();
+        return caller != null && caller.awaitsMemory();
     }
 
     /// Whether this read must be answered in the same turn as the one before.

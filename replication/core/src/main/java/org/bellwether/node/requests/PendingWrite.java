@@ -4,12 +4,13 @@ import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.request.RequestOrder;
 import org.bellwether.transport.Addressee;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt at a write: its identity, its command, and the caller that waits for the outcome.
 public final class PendingWrite extends PendingCall {
-    private static final Outcome UNWANTED = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
+    private static final Outcome LATE = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
             "no leader accepted the write in time");
 
     public final RequestId id;
@@ -70,15 +71,23 @@ public final class PendingWrite extends PendingCall {
         if (task != null) task.run();
     }
 
+    /// Whether only the client's node decides how long it waits for the commit. That node may have
+    /// more patience, and needs the true outcome.
+    public boolean isTimedByOrigin() {
+        return id instanceof RequestId.BlockedPop || id.wantsReceipt();
+    }
+
     /// Whether the write is for the leader of one term. Only its sender may pass it to another.
     public boolean isBoundToTerm() {
         return addressee instanceof Addressee.LeaderOfTerm;
     }
 
-    /// Answers the write if its client has gone, or if it would be repeated after its deadline. It
+    /// Answers the write if it is cancelled, or if it would be repeated after its deadline. It
     /// must not be in flight.
     public boolean dropIfUnwanted(Loop loop) {
-        if (isCancelled(isRepeat) || isRepeat && isOverdue(loop.nanoTime())) answer(UNWANTED);
+        if (isCancelled(isRepeat))
+            answer(RequestOrder.DROPPED);
+        else if (isRepeat && !isPatient() && isPastDeadline(loop.nanoTime())) answer(LATE);
         return isAnswered();
     }
 }

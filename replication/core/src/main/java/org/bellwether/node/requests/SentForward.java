@@ -11,7 +11,7 @@ import org.bellwether.transport.PeerMessage;
 /// A message with writes that this node has forwarded to a leader.
 public final class SentForward extends SentRequest {
     private static final Outcome OVERTAKEN = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
-            "the write has changed nothing, and its reply was lost with the leader");
+            "the reply was lost with the leader");
 
     /// In the order of the message.
     final List<PendingWrite> callers;
@@ -78,9 +78,14 @@ public final class SentForward extends SentRequest {
         }
     }
 
-    void expire(UnknownOutcomes unknown, long nowNanos) {
+    boolean hasCallerPastDeadline(long nanos) {
+        return callers.stream()
+                .anyMatch(write -> !write.isAnswered() && write.isPastDeadline(nanos));
+    }
+
+    void expire(UnknownOutcomes unknown, TimeoutCheck now) {
         for (var write : callers) {
-            if (write.isOverdue(nowNanos))
+            if (write.isOverdue(now))
                 giveUp(write, unknown, UnknownOutcomes.Cause.TIMEOUT, LEADER_IS_LATE);
         }
     }

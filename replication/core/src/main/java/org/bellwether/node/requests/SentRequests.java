@@ -35,10 +35,13 @@ import org.jspecify.annotations.Nullable;
 public final class SentRequests {
     private static final String ENTRIES_SKIPPED = "the leader's reply was lost, and this node has"
             + " not seen all receipts in the log";
+    /// The leader's own timeouts, for its queue and for the execution, must end first.
+    private static final int REPLY_TIMEOUTS = 3;
 
     private final NodeId self;
     private final ClusterConfig config;
     private final int acceptanceTicksMax;
+    private final long replyNanosMax;
     private final UnknownOutcomes unknown;
     private final long firstId;
     private final SequencedMap<Long, SentForward> forwards = new LinkedHashMap<>();
@@ -60,6 +63,8 @@ public final class SentRequests {
         this.config = config;
         this.acceptanceTicksMax = config.ticks(
                 config.electionTimeout().plusMillis(limits.timeoutMillisMax()));
+        this.replyNanosMax = Duration.ofMillis(limits.timeoutMillisMax()).toNanos()
+                * REPLY_TIMEOUTS;
         this.unknown = unknown;
         this.firstId = firstId;
         this.lastId = firstId;
@@ -107,6 +112,15 @@ public final class SentRequests {
             }
         }
         removeIfAnswered(forward);
+    }
+
+    public void received(NodeId from, PeerMessage.ExecutionTimes message) {
+        var forward = forwards.get(message.id());
+        if (forward == null || !forward.leader.node().equals(from)) return;
+        for (var time : message.times()) {
+            if (time.index() >= 0 && time.index() < forward.callers.size())
+                forward.callers.get(time.index()).onExecuted(time.step(), time.micros() * 1_000L);
+        }
     }
 
     /// Whether the outcome shows the keys as the earlier writes have left them.
@@ -281,28 +295,20 @@ public final class SentRequests {
 
     // Time.
 
-    /// See [PendingCall#postpone].
-    public void postpone(long nanos) {
-        // The leader's timeout must come first, because it knows that nothing has happened. So
-        // these deadlines move twice as far.
-        for (var forward : forwards.values())
-            PendingCall.postpone(forward.callers, 2 * nanos);
-        for (var acceptance : acceptances.values())
-            acceptance.dueTick += Math.ceilDiv(nanos, config.tick().toNanos());
-    }
-
     /// An acceptance waits for the log as long as any request may, because to give up would lose
     /// its element.
-    public void onTick() {
+    public void onTick(long stalledNanos) {
         ticks++;
         if (acceptances.isEmpty() || ticks % config.ticks(config.heartbeat()) != 0) return;
         // A session can accept an offer just after its term or its fence was passed.
         settle();
+        boolean hasStalled = stalledNanos >= Limits.WAIT_LEADER_TIMEOUT.toNanos();
         for (var acceptance : List.copyOf(acceptances.values())) {
             if (!isWaiting(acceptance)) continue;
-            if (ticks - acceptance.startTick >= acceptanceTicksMax)
+            boolean isOld = ticks - acceptance.startTick >= acceptanceTicksMax;
+            if (isOld && hasStalled)
                 giveUp(acceptance, Cause.TIMEOUT, SentRequest.LEADER_IS_LATE);
-            else if (ticks >= acceptance.dueTick && isRemote(acceptance))
+            else if ((isOld || (hasStalled && ticks >= acceptance.dueTick)) && isRemote(acceptance))
                 replyIsLost(acceptance, SentRequest.LEADER_IS_LATE);
         }
     }
@@ -312,9 +318,12 @@ public final class SentRequests {
         return !request.leader.node().equals(self);
     }
 
-    public void expireForwards(long nowNanos) {
+    public void expireForwards(TimeoutCheck now) {
         for (var forward : List.copyOf(forwards.values())) {
-            forward.expire(unknown, nowNanos);
+            forward.expire(unknown, now);
+            // Otherwise a patient caller would wait for ever if a healthy leader never replied.
+            if (forward.hasCallerPastDeadline(now.nanos() - replyNanosMax))
+                replyIsLost(forward, SentRequest.LEADER_IS_LATE);
             removeIfAnswered(forward);
         }
     }

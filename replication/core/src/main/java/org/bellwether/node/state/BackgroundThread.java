@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.requests.PendingCall;
 import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageException;
 import org.slf4j.Logger;
@@ -56,6 +57,18 @@ public final class BackgroundThread {
             boolean isDamage = failure instanceof StorageException && !isCongestion;
             if (isDamage && context.tablesAreTrusted()) context.fail(failure);
         });
+    }
+
+    /// Like [#read(Callable, Consumer, Consumer)], and reports the task's time to its caller.
+    <T> void read(PendingCall caller, Callable<T> task, Consumer<T> done, Consumer<String> failed) {
+        record Timed<R>(R result, long nanos) {}
+        read(() -> {
+            long beganNanos = loop.nanoTime();
+            return new Timed<>(task.call(), loop.nanoTime() - beganNanos);
+        }, timed -> {
+            caller.onExecuted(0, timed.nanos);
+            done.accept(timed.result);
+        }, failed);
     }
 
     private void answer(Runnable answer) {

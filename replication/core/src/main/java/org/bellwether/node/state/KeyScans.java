@@ -1,6 +1,8 @@
 package org.bellwether.node.state;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.bellwether.api.Result;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of keys, in order, in the background. Each page comes from a new view: its scan may
@@ -27,7 +30,9 @@ final class KeyScans {
     /// An open view keeps all rows that have changed since.
     private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long AGE_NANOS = Duration.ofSeconds(60).toNanos();
-    private static final int WAITING_MAX = 64;
+    /// Each may hold a view, and other work for the background thread waits behind them.
+    private static final int READING_MAX = 8;
+    private static final int WAITING_MAX = 4_096;
     private static final int PAGE_ENDS_MAX = 1_024;
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.NOT_READY,
             "this node has not read the keys in time");
@@ -41,6 +46,10 @@ final class KeyScans {
     private final Set<PendingRead> waiting = new LinkedHashSet<>();
     /// Scans in the background, including those whose caller has timed out.
     private int reading;
+    private final Deque<QueuedScan> queued = new ArrayDeque<>();
+
+    private record QueuedScan(@Nullable Bytes after, Function<KeyView, Result> pages,
+            PendingRead read) {}
 
     /// A view, with the number of scans that use it.
     private static final class Shared {
@@ -76,16 +85,34 @@ final class KeyScans {
     }
 
     private void read(@Nullable Bytes after, Function<KeyView, Result> pages, PendingRead read) {
-        if (reading == WAITING_MAX) {
-            read.answer(new Outcome.Overloaded(Busy.FULL, reading + " scans are waiting"));
+        if (queued.size() >= WAITING_MAX && !read.isPatient()) {
+            read.answer(new Outcome.Overloaded(Busy.FULL, queued.size() + " scans are waiting"));
             return;
         }
         waiting.add(read);
+        queued.addLast(new QueuedScan(after, pages, read));
+        startQueued();
+    }
+
+    private void startQueued() {
+        while (reading < READING_MAX && !queued.isEmpty()) {
+            var next = queued.removeFirst();
+            if (!next.read.isAnswered()) start(next.after, next.pages, next.read);
+        }
+    }
+
+    /// Fails the scans that have no view yet.
+    void failQueued(Outcome outcome) {
+        for (var scan : List.copyOf(queued))
+            answer(scan.read, outcome);
+    }
+
+    private void start(@Nullable Bytes after, Function<KeyView, Result> pages, PendingRead read) {
         var from = viewFor(after);
         from.usedNanos = loop.nanoTime();
         from.readers++;
         reading++;
-        background.read(() -> pages.apply(from.view), page -> {
+        background.read(read, () -> pages.apply(from.view), page -> {
             done(from);
             noteEnd(page instanceof Result.TypedPage typed
                     ? typed.keys()
@@ -132,15 +159,16 @@ final class KeyScans {
         reading--;
         from.readers--;
         from.closeIfUnused();
+        startQueued();
     }
 
-    void onHeartbeat(long nowNanos) {
+    void onHeartbeat(TimeoutCheck now) {
         for (var read : List.copyOf(waiting)) {
-            if (read.isOverdue(nowNanos)) answer(read, TIMEOUT);
+            if (read.isOverdue(now)) answer(read, TIMEOUT);
         }
         if (sharedView == null) return;
-        if (nowNanos - sharedView.usedNanos > IDLE_NANOS
-                || nowNanos - sharedView.madeNanos > AGE_NANOS)
+        if (now.nanos() - sharedView.usedNanos > IDLE_NANOS
+                || now.nanos() - sharedView.madeNanos > AGE_NANOS)
             dropView();
     }
 

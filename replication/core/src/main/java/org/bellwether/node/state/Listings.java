@@ -19,6 +19,7 @@ import org.bellwether.api.KeyRange;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -27,6 +28,7 @@ import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.jspecify.annotations.Nullable;
 
 /// The open listings of this node. Each has a view of its own, so that all its pages show the same moment.
@@ -70,7 +72,7 @@ final class Listings {
 
     void open(Bytes prefix, Duration timeout, Consumer<? super Listing> opened,
             Consumer<? super Outcome> refused) {
-        if (unopened.size() == UNOPENED_MAX) {
+        if (unopened.size() >= UNOPENED_MAX && PatientCaller.patienceOf(refused) == 0) {
             refused.accept(BUSY);
             return;
         }
@@ -107,17 +109,17 @@ final class Listings {
         return begun;
     }
 
-    void onHeartbeat(long nowNanos) {
-        refuseWaiting(call -> call.isOverdue(nowNanos), BUSY);
+    void onHeartbeat(TimeoutCheck now) {
+        refuseWaiting(call -> call.isOverdue(now), BUSY);
         openWaiting();
         for (var page : List.copyOf(waiting)) {
-            if (nowNanos - page.deadlineNanos >= 0)
+            if (page.isOverdue(now))
                 page.fail("this node has not read the keys in time");
         }
         if (open.isEmpty()) return;
         long idleMax = (isCongested.getAsBoolean() ? IDLE_MAX_IF_CONGESTED : IDLE_MAX).toNanos();
         for (var each : List.copyOf(open)) {
-            if (each.pages == 0 && nowNanos - each.usedNanos > idleMax) each.close();
+            if (each.pages == 0 && now.nanos() - each.usedNanos > idleMax) each.close();
         }
     }
 
@@ -128,19 +130,16 @@ final class Listings {
     }
 
     /// A caller that waits for a page.
-    private final class Page {
+    private final class Page extends PendingCall {
         final Open listing;
-        final long deadlineNanos;
-        final Consumer<? super Outcome> failed;
 
         Page(Open listing, Duration timeout, Consumer<? super Outcome> failed) {
+            super(loop.nanoTime() + timeout.toNanos(), failed);
             this.listing = listing;
-            this.deadlineNanos = loop.nanoTime() + timeout.toNanos();
-            this.failed = failed;
         }
 
         void fail(String why) {
-            if (waiting.remove(this)) failed.accept(notReady(why));
+            if (waiting.remove(this)) answer(notReady(why));
         }
     }
 
@@ -208,7 +207,7 @@ final class Listings {
                 failed.accept(notReady("the listing has ended"));
                 return;
             }
-            if (reading == PAGES_WAITING_MAX) {
+            if (reading >= PAGES_WAITING_MAX && PatientCaller.patienceOf(failed) == 0) {
                 failed.accept(
                         notReady(reading + " pages of keys are being read, which is the limit"));
                 return;
@@ -217,7 +216,7 @@ final class Listings {
             waiting.add(page);
             reading++;
             pages++;
-            background.read(task::get, answer -> {
+            background.read(page, task::get, answer -> {
                 pageEnded();
                 if (waiting.remove(page)) answer.run();
                 openWaiting();

@@ -14,6 +14,7 @@ import org.bellwether.machine.Payload;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
 
@@ -130,7 +131,7 @@ public final class MachineUpgrade {
 
     /// Answers the requests whose time is over.
     public void expire(long nowNanos) {
-        PendingCall.expire(requests, nowNanos,
+        PendingCall.expire(requests, TimeoutCheck.ofDeadlines(nowNanos),
                 new Outcome.Unknown("the upgrade of the cluster version timed out"));
     }
 

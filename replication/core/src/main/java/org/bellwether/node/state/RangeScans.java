@@ -14,6 +14,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
@@ -95,9 +96,9 @@ final class RangeScans {
         return Stream.concat(round.stream().map(DueScan::caller), arrived.stream()).toList();
     }
 
-    void onHeartbeat(long nowNanos) {
-        indexer.onHeartbeat(nowNanos);
-        PendingCall.expire(callers(), nowNanos, TIMEOUT);
+    void onHeartbeat(TimeoutCheck now) {
+        indexer.onHeartbeat(now.nanos());
+        PendingCall.expire(callers(), now, TIMEOUT);
     }
 
     /// Fails the reads that have no view yet, because a repair may install older tables.

@@ -3,6 +3,7 @@ package org.bellwether.node.state;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,8 @@ final class SlowReads {
 
     /// The reads that are not started yet, and the view of the running one.
     private final Deque<SharedView> views = new ArrayDeque<>();
+    /// Reads that arrived while too many views were open. They share the next one.
+    private Deque<Waiting> withoutView = new ArrayDeque<>();
     private int waiting;
     /// One read runs at a time, so that only one reply is in the making.
     private @Nullable Waiting running;
@@ -68,12 +72,18 @@ final class SlowReads {
     void add(Read read, PendingRead caller) {
         var last = views.peekLast();
         boolean needsView = last == null || !last.view.metadata().equals(storage.metadata());
-        if (waiting == WAITING_MAX || needsView && views.size() > VIEWS_MAX) {
+        if (waiting >= WAITING_MAX && !caller.isPatient()) {
             caller.answer(new Outcome.Overloaded(Busy.FULL, waiting + " long reads are waiting"));
             return;
         }
-        if (needsView) views.addLast(new SharedView(storage.view(), new ArrayDeque<>()));
-        views.getLast().reads.addLast(new Waiting(read, caller, context.memory().newReservation()));
+        var added = new Waiting(read, caller, context.memory().newReservation());
+        if (needsView && views.size() > VIEWS_MAX) {
+            caller.onViewTaken = () -> {};
+            withoutView.addLast(added);
+        } else {
+            if (needsView) views.addLast(new SharedView(storage.view(), new ArrayDeque<>()));
+            views.getLast().reads.addLast(added);
+        }
         waiting++;
         startNext();
     }
@@ -81,16 +91,38 @@ final class SlowReads {
     void startNext() {
         while (running == null && !views.isEmpty()) {
             var first = views.getFirst();
-            if (!first.reads.isEmpty() && !first.reads.getFirst().memory.mayStart(loop.nanoTime()))
+            if (!first.reads.isEmpty() && !mayStart(first.reads.getFirst()))
                 return;
             var next = first.reads.pollFirst();
             if (next == null) {
                 views.removeFirst().view.close();
+                if (!withoutView.isEmpty())
+                    views.addLast(new SharedView(storage.view(), takeWithoutView()));
             } else {
                 waiting--;
                 start(next, first.view);
             }
         }
+    }
+
+    private boolean mayStart(Waiting next) {
+        return !next.caller.awaitsMemory() && next.memory.mayStart(loop.nanoTime());
+    }
+
+    private Deque<Waiting> takeWithoutView() {
+        var taken = withoutView;
+        withoutView = new ArrayDeque<>();
+        for (var each : taken) {
+            Objects.requireNonNull(each.caller.onViewTaken).run();
+            each.caller.onViewTaken = null;
+        }
+        return taken;
+    }
+
+    /// Fails the reads that have no view yet, because a repair may install older tables.
+    void tablesSuspected() {
+        waiting -= withoutView.size();
+        takeWithoutView().forEach(each -> each.caller.answer(context.notReady()));
     }
 
     private void start(Waiting next, View view) {
@@ -104,7 +136,7 @@ final class SlowReads {
         running = next;
         var read = machine.prepareRead(view, next.read, stepsMax, replyBytesMax,
                 TurnBudget.unlimited().withMemory(next.memory::tryResize));
-        background.read(() -> withinMemory(read),
+        background.read(next.caller, () -> withinMemory(read),
                 outcome -> end(next,
                         outcome.isPresent() ? outcome.get() : next.memory.retryOrReject("read", 0)),
                 why -> end(next, new Outcome.Overloaded(Busy.NOT_READY, why)));
@@ -131,14 +163,13 @@ final class SlowReads {
         startNext();
     }
 
-    void onHeartbeat(long nowNanos) {
-        var callers = callers();
-        PendingCall.postpone(callers, Long.MAX_VALUE);
-        PendingCall.expire(callers, nowNanos, TIMEOUT);
+    void onHeartbeat(TimeoutCheck now) {
+        PendingCall.expire(callers(), now, TIMEOUT);
     }
 
     private List<PendingRead> callers() {
-        var queued = views.stream().flatMap(each -> each.reads.stream());
+        var queued = Stream.concat(views.stream().flatMap(each -> each.reads.stream()),
+                withoutView.stream());
         return Stream.concat(Stream.ofNullable(running), queued).map(Waiting::caller).toList();
     }
 
@@ -147,6 +178,7 @@ final class SlowReads {
         var callers = callers();
         views.forEach(each -> each.view.close());
         views.clear();
+        withoutView.clear();
         waiting = 0;
         PendingCall.answerAll(callers, outcome);
     }

@@ -27,6 +27,7 @@ import org.bellwether.node.context.Platform;
 import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SnapshotStorage;
@@ -103,6 +104,8 @@ public final class StateMaintenance {
                     census.close();
                     eviction.reset();
                     rangeScans.tablesSuspected();
+                    slowReads.tablesSuspected();
+                    scans.failQueued(context.notReady());
                     suspected.run();
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, flusher, context, source,
@@ -265,18 +268,18 @@ public final class StateMaintenance {
         listings.open(prefix, timeout, opened, refused);
     }
 
-    public void onHeartbeat(Raft raft, long nowNanos) {
-        listings.onHeartbeat(nowNanos);
-        scans.onHeartbeat(nowNanos);
-        flushedKeys.onHeartbeat(raft, nowNanos);
-        slowReads.onHeartbeat(nowNanos);
-        rangeScans.onHeartbeat(nowNanos);
-        source.expire(nowNanos);
-        fetch.expire(nowNanos);
-        comparisons.expire(nowNanos);
-        divergence.onHeartbeat(raft, nowNanos);
+    public void onHeartbeat(Raft raft, TimeoutCheck now) {
+        listings.onHeartbeat(now);
+        scans.onHeartbeat(now);
+        flushedKeys.onHeartbeat(raft, now.nanos());
+        slowReads.onHeartbeat(now);
+        rangeScans.onHeartbeat(now);
+        source.expire(now.nanos());
+        fetch.expire(now.nanos());
+        comparisons.expire(now.nanos());
+        divergence.onHeartbeat(raft, now.nanos());
         checkpointer.onHeartbeat(raft, fetch.isUnderWay(), divergence.suspicion() != null,
-                nowNanos);
+                now.nanos());
     }
 
     /// @param outcome for callers that wait

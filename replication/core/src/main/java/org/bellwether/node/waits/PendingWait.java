@@ -1,9 +1,10 @@
 package org.bellwether.node.waits;
 
 import java.util.function.Consumer;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Wait;
+import org.bellwether.api.WaitingCall;
 import org.jspecify.annotations.Nullable;
 
 /// A call of a client of this node that has no outcome yet.
@@ -36,6 +37,9 @@ abstract sealed class PendingWait implements Wait permits PendingPop, WaitingRea
 
     /// Removes this call from the part that serves it.
     abstract void onAnswered();
+
+    /// See [PatientCaller#waitedNanos].
+    long waitedNanos() { return reply instanceof PatientCaller caller ? caller.waitedNanos() : 0; }
 
     boolean isAnswered() {
         return reply == null;

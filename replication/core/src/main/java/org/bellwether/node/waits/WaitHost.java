@@ -22,6 +22,9 @@ public interface WaitHost {
     /// Whether this node leads, and has applied all entries of earlier terms.
     boolean acceptsWrites();
 
+    /// See [org.bellwether.api.KeyValueStore#stalledNanos].
+    long stalledNanos();
+
     /// Whether this node's writes to the leader of a term wait for earlier ones that are in doubt.
     boolean holdsBackWrites(long term);
 

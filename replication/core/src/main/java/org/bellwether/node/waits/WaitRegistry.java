@@ -51,7 +51,7 @@ final class WaitRegistry {
         var timeout = wait.call.timeout();
         wait.deadlineNanos = timeout.isZero() || timeout.compareTo(TIMEOUT_MAX) > 0
                 ? Long.MAX_VALUE
-                : wait.beganNanos + timeout.toNanos();
+                : wait.beganNanos + Math.max(0, timeout.toNanos() - wait.waitedNanos());
         wait.dueNanos = wait.deadlineNanos;
         byDueTime.add(wait);
         heldBytes += wait.heldBytes;
@@ -80,7 +80,8 @@ final class WaitRegistry {
             long overdue = now - wait.deadlineNanos;
             if (wait.mayReplyEmpty()) {
                 wait.answerEmpty();
-            } else if (overdue > Limits.WAIT_LEADER_TIMEOUT.toNanos()) {
+            } else if (Math.min(overdue, parts.host().stalledNanos()) > Limits.WAIT_LEADER_TIMEOUT
+                    .toNanos()) {
                 wait.answer(new Outcome.Overloaded(Busy.NO_LEADER,
                         "no leader confirmed in time that there is nothing to take"));
             } else {

@@ -139,7 +139,7 @@ final class WaitingPops {
 
     void onTick() {
         checks.onTick();
-        parts.sent().onTick();
+        parts.sent().onTick(parts.host().stalledNanos());
         var current = session;
         if (current == null) return;
         current.onTick();

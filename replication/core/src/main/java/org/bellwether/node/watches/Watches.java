@@ -218,7 +218,7 @@ public final class Watches {
 
     /// A node that has lost the leader would report silence for ever.
     private void await(Watcher watcher, Result.Changes none) {
-        if (!watcher.caller.isOverdue(loop.nanoTime())) {
+        if (!watcher.caller.isPastDeadline(loop.nanoTime())) {
             watcher.after = none.through();
             watcher.waitsSinceNanos = loop.nanoTime();
             watcher.sources = seen.sourcesOf(watcher.range, none.through());
@@ -266,10 +266,10 @@ public final class Watches {
         watched.clear();
         waiting.takeIf(watcher -> {
             watched.addAll(watcher.sources);
-            return watcher.caller.isOverdue(nowNanos)
+            return watcher.caller.isPastDeadline(nowNanos)
                     || nowNanos - watcher.waitsSinceNanos > WAIT_NANOS_MAX;
         }, this::wake);
-        failBeginning(watcher -> watcher.caller.isOverdue(nowNanos), notBegun());
+        failBeginning(watcher -> watcher.caller.isPastDeadline(nowNanos), notBegun());
         // The leader may have chosen other keys than this node expected.
         beginning.removeIf(watcher -> !requested.contains(watcher.wanted) && ready.add(watcher));
         if (!ready.isEmpty()) scheduleTurn();

@@ -12,7 +12,7 @@ import org.bellwether.api.Token;
 import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
@@ -208,16 +208,10 @@ public final class AppendedWrites {
         answerAwaitingAllVoters();
     }
 
-    void postpone(long nanos) {
-        for (var entry : entries)
-            PendingCall.postpone(entry.callers(), nanos);
-    }
-
-    /// The node of a blocked pop decides how long it waits.
-    void expire(long nowNanos) {
+    void expire(TimeoutCheck now) {
         for (var entry : entries) {
             for (var write : entry.callers()) {
-                if (write.id instanceof RequestId.BlockedPop || !write.isOverdue(nowNanos))
+                if (write.isTimedByOrigin() || !write.isOverdue(now))
                     continue;
                 unknown.answer(write, UnknownOutcomes.Cause.TIMEOUT, write.ack == Ack.LEADER
                         ? "the leader's disk did not confirm the write in time"
@@ -225,7 +219,7 @@ public final class AppendedWrites {
             }
         }
         for (var waiting : awaitingAllVoters) {
-            if (waiting.write.isOverdue(nowNanos)) waiting.answer(false);
+            if (waiting.write.isOverdue(now)) waiting.answer(false);
         }
         awaitingAllVoters.removeIf(waiting -> waiting.write.isAnswered());
     }

@@ -1,6 +1,7 @@
 package org.bellwether.node.writes;
 
 import org.bellwether.api.NodeId;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.transport.PeerMessage.Forward;
 
 /// The work that a leader has done ahead of its storage: the layers of its entries, and the slow or
@@ -37,15 +38,11 @@ interface Execution {
     default void onForward(NodeId from, Forward forward) {}
 
     /// Gives up the writes under way if the time of all their callers is over.
-    default void expire(long nowNanos) {}
+    default void expire(TimeoutCheck now) {}
 
     default void onHeartbeat() {}
 
     /// Called before this leader hands leadership over.
     default void beforeTransfer() {}
 
-    /// Returns for how long writes have kept this node busy since the last call.
-    default long takeBusyNanos() {
-        return 0;
-    }
 }

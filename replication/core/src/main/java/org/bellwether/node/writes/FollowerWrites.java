@@ -6,7 +6,6 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 
 /// Forwards the waiting writes to the leader. Without a leader, they wait until their deadlines.
 record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole {
@@ -51,7 +50,7 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
             }
         }
         stages.forwarded.forward(raft, accepted, parts.loop().nanoTime(),
-                parts.machine().version() >= RulesVersion.V6);
+                parts.machine().version());
         if (!taken.isEmpty() && !stages.inbox.isEmpty()) parts.context().scheduleTurn();
     }
 }

@@ -2,29 +2,54 @@ package org.bellwether.node.writes;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Answer;
 import org.bellwether.transport.PeerMessage.ForwardReply;
 
 /// Collects the outcomes of writes that other nodes have forwarded to this one, so that those of one
 /// turn share their messages.
+///
+/// When such a write fails, later ones of its pipeline are on their way already. This class cancels
+/// them, so that the pipeline has no hole.
 final class ForwardReplies {
+    private static final int FAILED_PIPELINES_MAX = 65_536;
+
     private final NodeContext context;
     private final Map<Origin, List<Answer>> replies = new LinkedHashMap<>();
+    private final Map<Origin, List<PeerMessage.ExecutionTime>> times = new LinkedHashMap<>();
+    /// The oldest first.
+    private final SequencedSet<Long> failedPipelines = new LinkedHashSet<>();
 
     /// A message that another node sent to this one.
     private record Origin(NodeId node, long id) {}
 
     private record RemoteCaller(ForwardReplies replies, RequestId.Forwarded id,
-            long patienceNanos) implements PatientCaller {
+            long patienceNanos, long pipelineId) implements PatientCaller {
+        @Override
+        public boolean isCancelled(boolean isRepeat) {
+            return !replies.failedPipelines.isEmpty()
+                    && replies.failedPipelines.contains(pipelineId);
+        }
+
+        @Override
+        public void onExecuted(int step, long nanos) {
+            if (pipelineId != NO_PIPELINE) replies.addTime(id, step, nanos);
+        }
+
         @Override
         public void accept(Outcome outcome) {
+            if (pipelineId != NO_PIPELINE && outcome instanceof Outcome.Overloaded
+                    && !isAboutThisNode(outcome))
+                replies.fail(pipelineId);
             replies.add(id, outcome);
         }
     }
@@ -34,8 +59,26 @@ final class ForwardReplies {
     }
 
     /// Returns the caller that stands for the client of the other node.
-    PatientCaller callerOf(RequestId.Forwarded id, long graceNanos) {
-        return new RemoteCaller(this, id, graceNanos);
+    PatientCaller callerOf(RequestId.Forwarded id, PeerMessage.Forward forward,
+            long patienceNanos) {
+        return new RemoteCaller(this, id, patienceNanos,
+                forward.callers().isEmpty()
+                        ? PatientCaller.NO_PIPELINE
+                        : forward.callers().get(id.index()).pipelineId());
+    }
+
+    private void fail(long pipelineId) {
+        failedPipelines.add(pipelineId);
+        if (failedPipelines.size() > FAILED_PIPELINES_MAX) failedPipelines.removeFirst();
+    }
+
+    /// Called when the term ends, which refuses all writes that were forwarded in it.
+    void forgetFailedPipelines() { failedPipelines.clear(); }
+
+    private void addTime(RequestId.Forwarded id, int step, long nanos) {
+        times.computeIfAbsent(new Origin(id.node(), id.forward()), _ -> new ArrayList<>())
+                .add(new PeerMessage.ExecutionTime(id.index(), step,
+                        Math.clamp(nanos / 1_000, 0, Integer.MAX_VALUE)));
     }
 
     private void add(RequestId.Forwarded id, Outcome outcome) {
@@ -54,7 +97,10 @@ final class ForwardReplies {
     }
 
     void send() {
-        if (replies.isEmpty()) return;
+        if (replies.isEmpty() && times.isEmpty()) return;
+        times.forEach(
+                (to, all) -> context.send(to.node, new PeerMessage.ExecutionTimes(to.id, all)));
+        times.clear();
         replies.forEach((to, answers) -> context.send(to.node, new ForwardReply(to.id, answers)));
         replies.clear();
     }

@@ -12,6 +12,7 @@ import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.SentForward;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Forward;
 
@@ -20,8 +21,6 @@ import org.bellwether.transport.PeerMessage.Forward;
 /// This node sends a write again only if it has proof that the write never ran. It then goes before
 /// all later writes ([WriteOrder]).
 final class ForwardedWrites {
-    /// The leader's own timeouts, for its queue and for the execution, must end first: it knows the outcome.
-    private static final int LEADER_TIMEOUTS = 3;
 
     private final Limits limits;
     private final WriteOrder order;
@@ -68,21 +67,21 @@ final class ForwardedWrites {
     /// Sends the writes in order. Consecutive writes share a message if they wait for the same
     /// acknowledgement.
     ///
-    /// @param hasReceipts whether the rules in effect know them
-    void forward(Raft raft, List<PendingWrite> writes, long nowNanos, boolean hasReceipts) {
+    /// @param version of the rules in effect
+    void forward(Raft raft, List<PendingWrite> writes, long nowNanos, int version) {
         var part = new ArrayList<PendingWrite>();
         long bytes = 0;
         for (var write : writes) {
             if (!part.isEmpty() && (!canShare(part.getLast(), write)
                     || bytes + write.command.bytes > limits.entryBytesMax())) {
-                send(raft, part, nowNanos, hasReceipts);
+                send(raft, part, nowNanos, version);
                 part = new ArrayList<>();
                 bytes = 0;
             }
             part.add(write);
             bytes += write.command.bytes;
         }
-        if (!part.isEmpty()) send(raft, part, nowNanos, hasReceipts);
+        if (!part.isEmpty()) send(raft, part, nowNanos, version);
     }
 
     /// Writes with [Ack#ALL] travel alone, because the leader answers each at its own deadline.
@@ -91,16 +90,18 @@ final class ForwardedWrites {
                 && (one.command.change == null) == (next.command.change == null);
     }
 
-    private void send(Raft raft, List<PendingWrite> writes, long nowNanos, boolean hasReceipts) {
+    private void send(Raft raft, List<PendingWrite> writes, long nowNanos, int version) {
         var leader = Objects.requireNonNull(raft.leader());
         var ack = writes.getFirst().ack;
         // The longest timeout counts. This node itself answers callers with a shorter one.
         long timeoutNanos = 0;
         long bytes = 0;
         var commands = new ArrayList<byte[]>(writes.size());
+        var callers = new ArrayList<Forward.Caller>(writes.size());
         for (var write : writes) {
             timeoutNanos = Math.max(timeoutNanos, write.deadlineNanos - nowNanos);
-            write.renewGracePeriod((long) LEADER_TIMEOUTS * limits.timeoutMillisMax());
+            timeoutNanos = Math.max(timeoutNanos, write.patienceNanos());
+            callers.add(new Forward.Caller(write.isPatient(), write.pipelineId()));
             commands.add(write.command.encoded());
             bytes += write.command.bytes;
         }
@@ -110,7 +111,10 @@ final class ForwardedWrites {
         boolean changesTables = writes.getFirst().command.change == null;
         var message = new Forward(sent.nextId(), order.addressee(raft.term()), millis, ack,
                 commands,
-                hasReceipts && changesTables ? sent.oldestUnanswered() : Forward.NO_RECEIPTS);
+                version >= RulesVersion.V6 && changesTables
+                        ? sent.oldestUnanswered()
+                        : Forward.NO_RECEIPTS,
+                version >= RulesVersion.V8 && changesTables ? callers : List.of());
         // Later writes must not wait for a transfer of leadership: its reply comes only after the
         // next leader has served them.
         var unanswered = new Unanswered(raft.term(), changesTables ? writes.size() : 0, bytes);

@@ -24,6 +24,7 @@ final class Housekeeping implements Eviction.LogEnd {
     private final LayeredLog log;
     private final SpaceCheck space;
     private final DeferredEntries deferred = new DeferredEntries();
+    /// Whether writes wait until enough keys are evicted.
     private boolean holdsWritesBack;
 
     Housekeeping(WriteParts parts, WriteExecutor executor, Raft raft, LeaderTerm term) {
@@ -38,11 +39,6 @@ final class Housekeeping implements Eviction.LogEnd {
     /// Appends what must precede the next writes, and returns whether they may follow in this turn.
     boolean prepareForWrites() {
         return !appendDeferred() && makeRoom(false);
-    }
-
-    /// Whether writes wait until enough keys are evicted.
-    boolean holdsWritesBack() {
-        return holdsWritesBack;
     }
 
     void onTick() {
@@ -96,10 +92,8 @@ final class Housekeeping implements Eviction.LogEnd {
         if (!isOpen()) return false;
         var admission = parts.eviction().makeRoom(this, isTick);
         space.setRefusesGrowth(admission == Eviction.Admission.NO_GROWTH);
-        boolean mustWait = admission == Eviction.Admission.NONE_YET;
-        if (mustWait != holdsWritesBack) executor.countBusyTime();
-        holdsWritesBack = mustWait;
-        return !mustWait;
+        holdsWritesBack = admission == Eviction.Admission.NONE_YET;
+        return !holdsWritesBack;
     }
 
     @Override

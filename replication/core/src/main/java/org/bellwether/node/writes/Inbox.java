@@ -11,12 +11,13 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.TimeoutCheck;
 
 /// Writes that wait for the end of their loop turn, or for a leader. None of them has an attempt
 /// that can still be committed, so a caller that gets an error knows that nothing happened.
 public final class Inbox {
     static final Outcome LOST_WITH_LEADERSHIP = new Outcome.Overloaded(Busy.NO_LEADER,
-            "no majority confirmed the leader; the write has changed nothing");
+            "no majority confirmed the leader");
 
     /// Rejecting a smaller write frees too little.
     private static final int SHED_BYTES_MIN = 1 << 20;
@@ -54,10 +55,9 @@ public final class Inbox {
     }
 
     void add(PendingWrite write) {
-        int size = size();
-        if (size >= limits.inboxCommandsMax() || !fits(write)) {
+        if (!write.isPatient() && !hasRoomFor(write.command.bytes)) {
             write.answer(new Outcome.Overloaded(Busy.FULL,
-                    size + " writes of " + bytes + " bytes are waiting"));
+                    size() + " writes of " + bytes + " bytes are waiting"));
             return;
         }
         write.arrival = ++arrivals;
@@ -66,9 +66,10 @@ public final class Inbox {
 
     /// Large writes have a limit of their own, so that one of them leaves room for the usual ones.
     /// It holds one of this node's clients and one of another node at least.
-    private boolean fits(PendingWrite write) {
-        return largeBytesOf(write) == 0
-                ? bytes - largeBytes + write.command.bytes <= limits.inboxBytesMax()
+    boolean hasRoomFor(int commandBytes) {
+        if (size() >= limits.inboxCommandsMax()) return false;
+        return commandBytes <= limits.entryBytesMax()
+                ? bytes - largeBytes + commandBytes <= limits.inboxBytesMax()
                 : largeBytes < Math.max(limits.inboxBytesMax(), 2 * Limits.WRITE_BYTES_MIN);
     }
 
@@ -218,15 +219,14 @@ public final class Inbox {
         PendingCall.answerAll(takeAll(), outcome);
     }
 
-    void postpone(long nanos) {
-        PendingCall.postpone(writes, nanos);
+    /// Returns the [PendingWrite#arrival] of the first write; 0 if there is none.
+    long firstArrival() { return isEmpty() ? 0 : inOrder().getFirst().arrival; }
+
+    boolean hasOverdue(TimeoutCheck now) {
+        return contains(write -> write.isOverdue(now));
     }
 
-    boolean hasOverdue(long nowNanos) {
-        return contains(write -> write.isOverdue(nowNanos));
-    }
-
-    void expire(long nowNanos, Outcome outcome) {
-        PendingCall.answerAll(take(write -> write.isOverdue(nowNanos)), outcome);
+    void expire(TimeoutCheck now, Outcome outcome) {
+        PendingCall.answerAll(take(write -> write.isOverdue(now)), outcome);
     }
 }

@@ -17,6 +17,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.Machine;
@@ -24,6 +25,7 @@ import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.RandomSource;
 import org.bellwether.request.RequestPart;
 import org.bellwether.request.RulesVersion;
@@ -129,7 +131,7 @@ public final class LargeValueWrites {
 
     private void addLarge(Command command, Ack ack, long deadlineNanos,
             Consumer<? super Outcome> reply) {
-        if (waiting.size() == WAITING_MAX) {
+        if (waiting.size() >= WAITING_MAX && PatientCaller.patienceOf(reply) == 0) {
             reply.accept(
                     new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " long values are waiting"));
             return;
@@ -160,16 +162,10 @@ public final class LargeValueWrites {
         return newest.isPresent();
     }
 
-    /// See [PendingCall#postpone].
-    public void postpone(long nanos) {
-        PendingCall.postpone(running, nanos);
-        PendingCall.postpone(waiting, nanos);
-    }
-
-    public void onHeartbeat(long nowNanos) {
+    public void onHeartbeat(TimeoutCheck now) {
         if (waiting.isEmpty()) return;
         var overdue = new ArrayList<ValueUpload>(0);
-        waiting.removeIf(write -> write.isOverdue(nowNanos) && overdue.add(write));
+        waiting.removeIf(write -> write.isOverdue(now) && overdue.add(write));
         PendingCall.answerAll(overdue, TIMEOUT);
     }
 
@@ -214,13 +210,13 @@ public final class LargeValueWrites {
         void sendNext() {
             if (isCancelled(false)) answer(whyLate);
             while (!isAnswered() && !hasFailed && sent < value.length()
-                    && unanswered < UNANSWERED_MAX && timeLeft().isPositive())
+                    && unanswered < UNANSWERED_MAX && hasTime())
                 sendPiece();
             if (isAnswered() || unanswered > 0 || hasFailed) return;
-            if (timeLeft().isPositive()) {
+            if (hasTime()) {
                 unanswered++;
                 store.get().write(finish, ack, timeLeft(),
-                        new LastStepCaller(graceNanos(), this::isCancelled, this::finished));
+                        new LastStepCaller(patienceNanos(), this::isCancelled, this::finished));
             } else {
                 answer(whyLate);
             }
@@ -228,6 +224,10 @@ public final class LargeValueWrites {
 
         boolean lacksPieces() {
             return stored < value.length();
+        }
+
+        private boolean hasTime() {
+            return !isOverdue(new TimeoutCheck(loop.nanoTime(), store.get().stalledNanos()));
         }
 
         private Duration timeLeft() {
@@ -242,7 +242,8 @@ public final class LargeValueWrites {
             sent = end;
             unanswered++;
             store.get().write(new Upload.Piece(finish.id(), start, content), timeLeft(),
-                    outcome -> pieceAnswered(start, end, outcome));
+                    PatientCaller.of(patienceNanos(),
+                            outcome -> pieceAnswered(start, end, outcome)));
         }
 
         private void pieceAnswered(int start, int end, Outcome outcome) {

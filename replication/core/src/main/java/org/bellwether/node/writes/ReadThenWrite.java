@@ -67,6 +67,16 @@ final class ReadThenWrite implements PatientCaller {
     }
 
     @Override
+    public long pipelineId() {
+        return request.reply instanceof PatientCaller caller ? caller.pipelineId() : NO_PIPELINE;
+    }
+
+    @Override
+    public void onExecuted(int step, long nanos) {
+        if (request.reply instanceof PatientCaller caller) caller.onExecuted(step, nanos);
+    }
+
+    @Override
     public boolean isCancelled(boolean isRepeat) {
         return request.reply instanceof PatientCaller caller && caller.isCancelled(isRepeat);
     }
@@ -90,7 +100,8 @@ final class ReadThenWrite implements PatientCaller {
     }
 
     private void read() {
-        if (timeLeft().isPositive()) {
+        if (timeLeft().isPositive()
+                || (store.stalledNanos() < patienceNanos() && !isCancelled(true))) {
             store.read(new Read.InDatabase(database, new Read.Get(key())), Consistency.LINEARIZABLE,
                     timeLeft(), new Reader());
         } else {
@@ -98,7 +109,10 @@ final class ReadThenWrite implements PatientCaller {
         }
     }
 
-    private final class Reader implements ReadCaller {
+    private final class Reader implements ReadCaller, PatientCaller {
+        @Override
+        public long patienceNanos() { return ReadThenWrite.this.patienceNanos(); }
+
         @Override
         public @Nullable Outcome refusal() {
             return null;
@@ -130,7 +144,7 @@ final class ReadThenWrite implements PatientCaller {
             request.reply.accept(new Outcome.Refused(new Refusal.ConditionFailed(current, at)));
             return;
         }
-        var caller = new LastStepCaller(0, this::isCancelled, outcome -> {
+        var caller = new LastStepCaller(patienceNanos(), this::isCancelled, outcome -> {
             if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
                 read();
             } else if (outcome instanceof Outcome.Applied(var result, var writtenAt)) {

@@ -68,6 +68,7 @@ final class SequenceExecutor {
     private Result.Performed performSteps(OpenEntry entry, PendingWrite write, Sequence sequence) {
         var outcomes = new ArrayList<Outcome>(sequence.steps().size());
         long began = parts.loop().nanoTime();
+        long lastNanos = began;
         long bytesBefore = entry.bytes();
         long roomBytes = Math.min(sequence.replyBytesMax(), outcomeBytesMax);
         boolean declinesNext = false;
@@ -81,9 +82,12 @@ final class SequenceExecutor {
             }
             if (step instanceof Command && outcome instanceof Outcome.Applied)
                 parts.queues().onWrite(entry);
+            long nowNanos = parts.loop().nanoTime();
+            write.onExecuted(outcomes.size(), nowNanos - lastNanos);
+            lastNanos = nowNanos;
             outcomes.add(outcome);
             roomBytes -= bytes;
-            if (entry.isFull() || parts.loop().nanoTime() - began >= TURN_NANOS) break;
+            if (entry.isFull() || nowNanos - began >= TURN_NANOS) break;
         }
         return new Result.Performed(outcomes, declinesNext, entry.bytes() > bytesBefore,
                 entry.clockMillis());

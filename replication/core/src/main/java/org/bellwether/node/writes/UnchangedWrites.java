@@ -6,6 +6,7 @@ import java.util.List;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.AppliedState;
@@ -113,14 +114,10 @@ final class UnchangedWrites {
         return first.writes;
     }
 
-    void postpone(long nanos) {
-        for (var batch : batches)
-            PendingCall.postpone(batch.writes.callers(), nanos);
-    }
-
-    void expire(long nowNanos) {
+    void expire(TimeoutCheck now) {
         for (var batch : List.copyOf(batches))
-            PendingCall.expire(batch.writes.callers(), nowNanos, NOT_CONFIRMED);
+            for (var write : batch.writes.callers())
+                if (!write.isTimedByOrigin() && write.isOverdue(now)) write.answer(NOT_CONFIRMED);
     }
 
     void abandon() {

@@ -25,6 +25,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.node.writes.ExecutorState.AppendingPieces;
 import org.bellwether.node.writes.ExecutorState.AwaitingMemory;
 import org.bellwether.node.writes.ExecutorState.Idle;
@@ -69,7 +70,6 @@ final class WriteExecutor implements EntryMaker, Execution {
     private final SequenceExecutor sequences;
     private final UploadTurn uploads;
     private final DelayedTurn nextTurn;
-    private final BusyTime busyTime;
     private ExecutorState state = Idle.IDLE;
     /// Slow scripts come in series, as in a batch job. A try on the loop would be wasted for each.
     private boolean expectsSlowScript;
@@ -93,7 +93,6 @@ final class WriteExecutor implements EntryMaker, Execution {
                 receipts.outcomeBytesMax());
         this.uploads = new UploadTurn(stages.inbox, this::yieldLoop);
         this.nextTurn = new DelayedTurn(parts);
-        this.busyTime = new BusyTime(storage, loop.nanoTime());
         this.housekeeping = new Housekeeping(parts, this, raft, term);
     }
 
@@ -148,14 +147,17 @@ final class WriteExecutor implements EntryMaker, Execution {
         entry.noteKeysIn(machine.usedKeys());
         boolean hasRoom = space.hasRoom();
         boolean isOver = false;
+        long lastNanos = loop.nanoTime();
         while (!taken.isEmpty() && perform(entry, taken.getFirst(), executed, hasRoom)) {
-            taken.removeFirst();
-            isOver = loop.nanoTime() - began >= TURN_NANOS;
+            var write = taken.removeFirst();
+            long nowNanos = loop.nanoTime();
+            if (!write.command.isSequence) write.onExecuted(0, nowNanos - lastNanos);
+            lastNanos = nowNanos;
+            isOver = nowNanos - began >= TURN_NANOS;
             if (isOver || entry.isFull() || receipts.isFull(executed)) break;
             if (taken.isEmpty()) taken = take(onlyForwarded);
         }
         stages.inbox.putFirst(taken);
-        busyTime.add(loop.nanoTime() - began);
         // A write that waits for memory gets its next turn when an entry is applied.
         boolean waitsForMemory = executed.isEmpty() && !taken.isEmpty()
                 && !isSlow(taken.getFirst()) && stages.executedBytes() > 0;
@@ -295,7 +297,6 @@ final class WriteExecutor implements EntryMaker, Execution {
             sequences.forgetCompleted();
             state = new AppendingPieces(
                     new PiecedEntry(finished, executed, entry.hasOnlyRemoved()));
-            busyTime.skipTo(loop.nanoTime());
             yieldLoop();
             return;
         }
@@ -334,8 +335,6 @@ final class WriteExecutor implements EntryMaker, Execution {
     // Slow and large writes.
 
     private void start(PendingWrite write, Reservation memory) {
-        busyTime.skipTo(loop.nanoTime());
-        write.renewGracePeriod(parts.limits().timeoutMillisMax());
         var slow = new OffLoopWrite(write, log.layers(), parts.slicing(), memory);
         state = new AwaitingMemory(slow);
         startThread(slow);
@@ -372,7 +371,6 @@ final class WriteExecutor implements EntryMaker, Execution {
     /// Continues a slow or a large write, for one turn of the loop.
     void proceed() {
         if (nextTurn.isPending()) return;
-        countBusyTime();
         switch (state) {
             case Idle _ -> {
             }
@@ -416,10 +414,15 @@ final class WriteExecutor implements EntryMaker, Execution {
     }
 
     private void stop(OffLoopWrite slow, Outcome outcome) {
+        if (state instanceof Running) reportTime(slow);
         becomeIdle();
         // The outcome reveals no uncommitted data, so it need not wait for a commit.
         slow.write.answer(outcome);
         context.scheduleTurn();
+    }
+
+    private void reportTime(OffLoopWrite slow) {
+        slow.write.onExecuted(0, slow.elapsed(loop.nanoTime()).toNanos());
     }
 
     /// Stops the script that is under way, and returns false if there is none.
@@ -432,6 +435,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     private void finish(OffLoopWrite slow, OffLoopWrite.Done done) {
         if (mustWaitForMemory(done.entry(), ExecutedWrites.NONE)) return;
         becomeIdle();
+        reportTime(slow);
         expectsSlowScript = slow.wasSlow() && slow.write.command.isScript;
         var executed = new ExecutedWrites();
         if (endExecution(done.entry(), slow.write, done.outcome(), executed, space.hasRoom()))
@@ -476,22 +480,12 @@ final class WriteExecutor implements EntryMaker, Execution {
     }
 
     @Override
-    public void expire(long nowNanos) {
+    public void expire(TimeoutCheck now) {
         var writes = state.writes();
-        if (writes.isEmpty() || !writes.stream().allMatch(write -> write.isOverdue(nowNanos)))
+        if (writes.isEmpty() || !writes.stream().allMatch(write -> write.isOverdue(now)))
             return;
         becomeIdle();
         PendingCall.answerAll(writes, LATE);
-    }
-
-    void countBusyTime() {
-        busyTime.countTo(loop.nanoTime(), awaitsEarlierWrites() || housekeeping.holdsWritesBack());
-    }
-
-    @Override
-    public long takeBusyNanos() {
-        countBusyTime();
-        return busyTime.takeNanos();
     }
 
     // Applied entries.

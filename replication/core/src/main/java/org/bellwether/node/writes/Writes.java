@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -19,10 +18,10 @@ import org.bellwether.machine.MutationPayload;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.Deadlines;
-import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.requests.Write;
 import org.bellwether.raft.Entry;
@@ -148,20 +147,25 @@ public final class Writes {
         long deadline = parts.loop().nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
         role.execution().onForward(from, forward);
-        // The sender enforces its callers' timeouts, so a busy leader may extend this deadline. A
-        // caller with `Ack.ALL`, however, needs the reply that is sent at the deadline.
-        long graceNanos = forward.ack() == Ack.ALL
-                ? 0
-                : deadlines.graceNanos(Duration.ofMillis(millis));
         for (int i = 0; i < forward.commands().size(); i++) {
             var id = new RequestId.Forwarded(from, forward.id(), i, forward.wantsReceipts());
-            var reply = stages.replies.callerOf(id, graceNanos);
+            var reply = stages.replies.callerOf(id, forward,
+                    isPatient(forward, i) ? Duration.ofMillis(millis).toNanos() : 0);
             if (isOutdated)
                 reply.accept(new Outcome.NotLeader(null));
             else
                 addForwarded(id, forward, deadline, reply);
         }
         context.scheduleTurn();
+    }
+
+    /// Before cluster version 8, a forward does not describe its callers. Its sender enforces their
+    /// timeouts, but one with [Ack#ALL] needs the reply that is sent at the deadline.
+    private boolean isPatient(Forward forward, int index) {
+        return forward.callers().isEmpty()
+                ? forward.ack() != Ack.ALL
+                        && stages.inbox.hasRoomFor(forward.commands().get(index).length)
+                : forward.callers().get(index).isPatient();
     }
 
     /// Whether the message is for the leader of a term in which this node does not lead. Its sender
@@ -228,6 +232,10 @@ public final class Writes {
         scheduleTurnIfWaiting();
     }
 
+    public void received(NodeId from, PeerMessage.ExecutionTimes times) {
+        sent.received(from, times);
+    }
+
     public void received(PeerMessage.LeaseTimes times) {
         leases.received(times);
     }
@@ -255,9 +263,12 @@ public final class Writes {
         role.execution().beforeTransfer();
     }
 
-    /// Returns for how long this leader has executed writes since the last call.
-    public long takeBusyNanos() {
-        return role.execution().takeBusyNanos();
+    /// Returns a number for the write that this leader must execute next; 0 if it has none, or is
+    /// executing one.
+    public long blockedWrite() {
+        return role instanceof LeaderWrites && !role.execution().state().isBusy()
+                ? stages.inbox.firstArrival()
+                : 0;
     }
 
     /// Applies a committed entry of this leader by its *layer*, which holds the changes that
@@ -346,6 +357,7 @@ public final class Writes {
         if (former instanceof LeaderWrites leader) leader.stepDown();
         stages.inbox.refuseBoundToTerm();
         stages.appended.leaderChanged(raft);
+        stages.replies.forgetFailedPipelines();
         giveUpFormerLeaders(raft);
     }
 
@@ -359,15 +371,6 @@ public final class Writes {
         sent.linkReplaced(peer);
     }
 
-    /// See [PendingCall#postpone].
-    public void postpone(long nanos) {
-        stages.inbox.postpone(nanos);
-        PendingCall.postpone(role.execution().state().writes(), nanos);
-        stages.unchanged.postpone(nanos);
-        stages.appended.postpone(nanos);
-        sent.postpone(nanos);
-    }
-
     public void onTick(Raft raft) {
         leases.onTick(raft, role);
         if (role instanceof LeaderWrites leader) leader.onTick();
@@ -379,12 +382,12 @@ public final class Writes {
     }
 
     /// Answers the writes whose time is over.
-    public void expire(Raft raft, long nowNanos) {
-        if (stages.inbox.hasOverdue(nowNanos)) stages.inbox.expire(nowNanos, whyNotAccepted(raft));
-        role.execution().expire(nowNanos);
-        stages.appended.expire(nowNanos);
-        stages.unchanged.expire(nowNanos);
-        sent.expireForwards(nowNanos);
+    public void expire(Raft raft, TimeoutCheck now) {
+        if (stages.inbox.hasOverdue(now)) stages.inbox.expire(now, whyNotAccepted(raft));
+        role.execution().expire(now);
+        stages.appended.expire(now);
+        stages.unchanged.expire(now);
+        sent.expireForwards(now);
     }
 
     public void onHeartbeat(Raft raft) {
@@ -401,14 +404,15 @@ public final class Writes {
                     : new Outcome.Overloaded(Busy.FULL,
                             "the leader's storage is congested; reads still work");
         }
-        boolean followsLarge = raft.leader() != null
-                && stages.forwarded.unansweredBytes() > parts.limits().entryBytesMax();
-        return stages.appended.work() >= Limits.APPENDED_WORK_BYTES || role.execution().isActive()
-                || followsLarge
-                        ? new Outcome.Overloaded(Busy.FULL,
-                                "the leader is still busy with earlier writes")
-                        : new Outcome.Overloaded(Busy.NO_LEADER,
-                                "no leader accepted the write in time");
+        var leader = raft.leader();
+        if (leader == null)
+            return new Outcome.Overloaded(Busy.NO_LEADER, "no leader accepted the write in time");
+        boolean isReached = raft.leads()
+                || (parts.transport().isLinked(leader) && !areHeldBack(raft.term()));
+        return isReached
+                ? new Outcome.Overloaded(Busy.FULL, "the leader is still busy with earlier writes")
+                : new Outcome.Overloaded(Busy.NO_LEADER,
+                        "this node could not reach the leader in time");
     }
 
     private void giveUpFormerLeaders(Raft raft) {

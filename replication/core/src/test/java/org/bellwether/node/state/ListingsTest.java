@@ -26,6 +26,7 @@ import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.context.PartContext;
 import org.bellwether.node.loop.InlineLoop;
+import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Membership;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;
@@ -68,7 +69,7 @@ class ListingsTest {
 
     private void pass(Duration time) {
         loop.nanos += time.toNanos();
-        listings.onHeartbeat(loop.nanos);
+        listings.onHeartbeat(new TimeoutCheck(loop.nanos, 0));
     }
 
     private void runBackground() {

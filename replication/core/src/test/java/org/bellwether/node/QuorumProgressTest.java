@@ -1,8 +1,8 @@
 package org.bellwether.node;
 
-import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,30 +14,33 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.request.RequestOrder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Timeouts of writes that wait behind a slow script.
-class WriteDelaysTest {
+class QuorumProgressTest {
     private static final Duration SHORT = Duration.ofSeconds(1);
-    private static final Duration LONGER = Duration.ofMillis(1_500);
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration LONGER = Duration.ofSeconds(4);
     private static final Command PUT = new Command.Put(Bytes.utf8("k"), Bytes.utf8("v"));
 
     private static CompletableFuture<Outcome> write(RunningNode at, Duration timeout,
-            Duration gracePeriod) {
-        return write(at, PUT, timeout, gracePeriod);
+            Duration patience) {
+        return write(at, PUT, timeout, patience);
     }
 
     private static CompletableFuture<Outcome> write(RunningNode at, Command command,
-            Duration timeout, Duration gracePeriod) {
+            Duration timeout, Duration patience) {
         var outcome = new CompletableFuture<Outcome>();
         at.loop.execute(() -> at.node.store().write(command, timeout,
-                PatientCaller.of(gracePeriod.toNanos(), outcome::complete)));
+                PatientCaller.of(patience.toNanos(), outcome::complete)));
         return outcome;
     }
 
     @Test
-    void theyStandStillForPatientCallersOnAllNodes_untilTheirGracePeriodEnds(@TempDir Path folder)
+    void patientCallersOnAllNodesWaitForABusyLeader_andOthersKeepTheirDeadlines(
+            @TempDir Path folder)
             throws Exception {
         try (var cluster = new LocalCluster(folder, 2)) {
             cluster.awaitReady();
@@ -53,19 +56,17 @@ class WriteDelaysTest {
                 }
                 return code;
             }));
-            // The grace period does not end for a write that runs, or that the leader has to
-            // answer.
-            var script = write(leader, new Command.Program(Bytes.utf8("wait")), SHORT,
-                    Duration.ofMillis(1));
+
+            var script = write(leader, new Command.Program(Bytes.utf8("wait")), SHORT, PATIENCE);
             started.join();
 
-            var patient = List.of(write(leader, SHORT, TIMEOUT),
-                    write(replica, SHORT, Duration.ofMillis(1)));
+            var patient = List.of(write(leader, SHORT, PATIENCE),
+                    write(replica, SHORT, PATIENCE));
             var explicit = replica.store.write(PUT, LONGER);
-            var shortGracePeriod = write(leader, SHORT, LONGER.minus(SHORT));
+            var explicitOnLeader = write(leader, LONGER, Duration.ZERO);
 
-            assertInstanceOf(Outcome.Unknown.class, explicit.join());
-            assertInstanceOf(Outcome.Overloaded.class, shortGracePeriod.join());
+            assertTrue(RequestOrder.isOfCluster(explicit.join()));
+            assertInstanceOf(Outcome.Overloaded.class, explicitOnLeader.join());
             patient.forEach(outcome -> assertFalse(outcome.isDone(), outcome::toString));
             released.complete(null);
             script.join().orThrow();

@@ -1,0 +1,30 @@
+package org.bellwether.resp.connection;
+
+import java.time.Duration;
+
+/// Decides how much work the Redis clients of one port have in the store (ADR 35).
+///
+/// The store serves requests in their order, so a client waits for all that was admitted before.
+/// The connections that have running requests therefore divide a short window of expected execution
+/// time equally. A request takes a *permit* from its connection's [AdmissionShare] when it starts,
+/// and returns it with its outcome, whether or not the client reads the reply. One request of each
+/// connection can always run, so none waits for a permit that another client holds.
+final class Admission {
+    static final long WINDOW_NANOS = Duration.ofMillis(50).toNanos();
+    /// The cost of a request beside its execution. It limits the number of quick ones.
+    static final long REQUEST_NANOS = 5_000;
+    /// Smaller batches would cost throughput.
+    private static final long SHARE_NANOS_MIN = 16 * REQUEST_NANOS;
+
+    /// The times of all clients, for a command that is new to a connection.
+    final CostEstimates estimates = new CostEstimates(512);
+    private int busyConnections;
+
+    boolean fitsIntoShare(long nanos) {
+        return nanos <= SHARE_NANOS_MIN || nanos * busyConnections <= WINDOW_NANOS;
+    }
+
+    void onBusy() { busyConnections++; }
+
+    void onIdle() { busyConnections--; }
+}

@@ -1,0 +1,95 @@
+package org.bellwether.resp.connection;
+
+import java.time.Duration;
+import java.util.Arrays;
+import org.bellwether.api.Outcome;
+import org.bellwether.frontend.Capability;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.toolkit.Arguments;
+
+/// The permits of one connection; see [Admission]. A permit is as large as the time that the store
+/// has reported for such requests. So a pipeline of quick commands stays full, however long the
+/// way to the leader is.
+public final class AdmissionShare {
+    /// The estimate for a command that has not run yet, and whose work grows with the stored data.
+    private static final long NEW_COMMAND_NANOS = Admission.WINDOW_NANOS / 32;
+    /// The estimate for a script that has not run yet. It falls while such scripts turn out to be
+    /// fast, because some clients put their arguments into the text.
+    private static final long NEW_SCRIPT_NANOS_MAX = Admission.WINDOW_NANOS / 9;
+    private static final long NEW_SCRIPT_NANOS_MIN = Admission.WINDOW_NANOS / 65;
+
+    private final Admission admission;
+    private final CostEstimates estimates = new CostEstimates(64);
+    private long newScriptNanos = NEW_SCRIPT_NANOS_MAX;
+    private long heldNanos;
+
+    AdmissionShare(Admission admission) { this.admission = admission; }
+
+    boolean hasPermitFor(RespRequest next) {
+        return heldNanos == 0 || admission.fitsIntoShare(heldNanos + costOf(next));
+    }
+
+    /// Only pipelined requests take a permit. Others run alone, and some of them block.
+    void takePermit(RespRequest request) {
+        if (heldNanos == 0) admission.onBusy();
+        request.permitNanos = costOf(request);
+        heldNanos += request.permitNanos;
+    }
+
+    /// Called when a request has its outcome, or will get none.
+    void returnPermit(RespRequest request) {
+        if (request.permitNanos == 0) return;
+        heldNanos -= request.permitNanos;
+        request.permitNanos = 0;
+        if (heldNanos == 0) admission.onIdle();
+        if (!(request.outcome() instanceof Outcome.Applied) || isScript(request)) return;
+        estimates.add(request.name().hashCode(), request.executionNanos());
+        admission.estimates.add(request.name().hashCode(), request.executionNanos());
+    }
+
+    private long costOf(RespRequest request) {
+        if (isScript(request)) return Admission.REQUEST_NANOS + nanosOfScript(request);
+        long scriptNanos = 0;
+        if (request.isExec()) {
+            for (var queued : request.session().multi().queued())
+                if (isScript(queued)) scriptNanos += nanosOfScript(queued);
+        }
+        return Admission.REQUEST_NANOS + Math.max(scriptNanos, nanosOfCommand(request));
+    }
+
+    private long nanosOfCommand(RespRequest request) {
+        int hash = request.name().hashCode();
+        long nanos = estimates.nanosOf(hash);
+        if (nanos == CostEstimates.UNKNOWN) nanos = admission.estimates.nanosOf(hash);
+        if (nanos != CostEstimates.UNKNOWN) return nanos;
+        var command = request.command();
+        return command == null || command.is(CommandFlag.FAST) || command.name().equals("set")
+                ? 0
+                : NEW_COMMAND_NANOS;
+    }
+
+    private static boolean isScript(RespRequest request) {
+        return request.action() instanceof Action.RunsScript;
+    }
+
+    /// An older leader reports no times, and stops a script after about 40 ms.
+    private long nanosOfScript(RespRequest request) {
+        if (!request.session().server().has(Capability.SCRIPTS_AS_WRITES)) return 0;
+        long nanos = estimates.nanosOf(hashOf(request.arguments()));
+        return nanos == CostEstimates.UNKNOWN ? newScriptNanos : nanos;
+    }
+
+    /// Takes the time for which a script has run, also within a transaction.
+    ///
+    /// @param call the command that names the script
+    public void onScriptRan(Arguments call, Duration time) {
+        int hash = hashOf(call);
+        if (estimates.nanosOf(hash) == CostEstimates.UNKNOWN)
+            newScriptNanos = Math.clamp((newScriptNanos + time.toNanos()) / 2, NEW_SCRIPT_NANOS_MIN,
+                    NEW_SCRIPT_NANOS_MAX);
+        estimates.add(hash, time.toNanos());
+    }
+
+    /// The first argument is the text, the SHA-1 or the name of the function.
+    private static int hashOf(Arguments call) { return Arrays.hashCode(call.raw(1)); }
+}

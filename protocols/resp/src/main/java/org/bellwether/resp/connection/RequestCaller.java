@@ -1,0 +1,19 @@
+package org.bellwether.resp.connection;
+
+import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
+
+/// Calls the store for a request that needs no place in its connection's order, because it runs
+/// alone.
+record RequestCaller(RespRequest request, long waitedNanos,
+        Consumer<? super Outcome> done) implements PatientCaller {
+    @Override
+    public long patienceNanos() { return RespRequest.TIMEOUT.toNanos(); }
+
+    @Override
+    public void onExecuted(int step, long nanos) { request.addExecutionTime(nanos); }
+
+    @Override
+    public void accept(Outcome outcome) { done.accept(outcome); }
+}

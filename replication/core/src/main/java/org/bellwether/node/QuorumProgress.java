@@ -1,0 +1,99 @@
+package org.bellwether.node;
+
+import java.time.Duration;
+import java.util.Objects;
+import org.bellwether.api.ClusterView;
+import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
+
+/// Measures for how long this node has seen no progress of a quorum. That times the requests of
+/// [patient callers][PatientCaller], so load alone makes none of them fail (ADR 35).
+///
+/// To apply an entry is progress. So is a leader that a majority confirms, because a script or a
+/// large entry can take longer than a timeout. That does not hold while entries wait for a disk
+/// that is slow or full, or once the same work has waited for the longest timeout.
+final class QuorumProgress {
+    private final NodeWiring node;
+    private final NodeParts parts;
+    private final long pauseNanosMax;
+    private final long stuckNanosMax;
+    private long checkedNanos;
+    private long appliedIndex;
+    private long blockedWrite;
+    private @Nullable Long freshAsOfNanos;
+    /// For how long the same entry or write has been the next one.
+    private long stuckNanos;
+    private long stalledNanos;
+
+    QuorumProgress(NodeParts parts, NodeWiring node) {
+        this.parts = parts;
+        this.node = node;
+        this.pauseNanosMax = parts.settings().cluster().electionTimeout().toNanos();
+        this.stuckNanosMax = Duration.ofMillis(parts.settings().limits().timeoutMillisMax())
+                .toNanos();
+        this.checkedNanos = parts.platform().loop().nanoTime();
+    }
+
+    /// Returns the time as of the last heartbeat.
+    long stalledNanos() { return stalledNanos; }
+
+    void onHeartbeat(Raft raft, long nowNanos) {
+        // A pause of this process says little about the quorum.
+        long elapsedNanos = Math.min(nowNanos - checkedNanos, pauseNanosMax);
+        long applied = parts.state().storage().appliedIndex();
+        long blocked = node.writes.blockedWrite();
+        var freshAsOf = node.reads.freshAsOfNanos();
+
+        boolean hasApplied = applied != appliedIndex;
+        boolean hasWork = applied < raft.last().index()
+                || (blocked != 0 && blocked == blockedWrite);
+        stuckNanos = hasWork && !hasApplied ? stuckNanos + elapsedNanos : 0;
+        boolean isConfirmed = !Objects.equals(freshAsOf, freshAsOfNanos);
+        boolean progresses = reachesLeader(raft)
+                && (hasApplied || isWorking(raft, applied, isConfirmed));
+        stalledNanos = progresses ? 0 : stalledNanos + elapsedNanos;
+
+        checkedNanos = nowNanos;
+        appliedIndex = applied;
+        blockedWrite = blocked;
+        freshAsOfNanos = freshAsOf;
+        if (progresses && raft.leads() && node.writes.isWaiting())
+            tellOlderNodes(raft, elapsedNanos);
+    }
+
+    private boolean reachesLeader(Raft raft) {
+        var leader = raft.leader();
+        return leader != null && (raft.leads() || parts.transport().isLinked(leader))
+                && node.context.tablesAreTrusted();
+    }
+
+    private boolean isWorking(Raft raft, long applied, boolean isConfirmed) {
+        if (stuckNanos >= stuckNanosMax) return false;
+        // No read is confirmed before this node has applied what is committed.
+        if (applied < raft.commitIndex())
+            return !node.disk.blocksEntries() && !parts.state().storage().isFull();
+        return isConfirmed && (applied >= raft.last().index() || hasQuorumOfDisks(raft));
+    }
+
+    private boolean hasQuorumOfDisks(Raft raft) {
+        var voters = node.cluster.view(raft, null).members().stream()
+                .filter(peer -> peer.member().voter()).toList();
+        long healthy = voters.stream().filter(peer -> peer.isUp()
+                && !peer.troubles().contains(ClusterView.Trouble.SLOW_DISK)
+                && !peer.troubles().contains(ClusterView.Trouble.DISK_FULL)).count();
+        return healthy > voters.size() / 2;
+    }
+
+    /// Releases before cluster version 8 extend their timeouts only by what the leader reports.
+    private void tellOlderNodes(Raft raft, long busyNanos) {
+        if (!node.executesOnLeader() || parts.state().machine().version() >= RulesVersion.V8)
+            return;
+        var news = new PeerMessage.LeaderBusy((int) Duration.ofNanos(busyNanos).toMillis());
+        for (var member : raft.membership().members()) {
+            if (!member.id().equals(parts.settings().self()) && node.heaps.isKnown(member.id()))
+                node.context.send(member.id(), news);
+        }
+    }
+}
