@@ -106,6 +106,14 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the writes at {{ $labels.instance }} fail or time out"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherwritesfail
 
+      - alert: BellwetherClientsWait
+        expr: avg_over_time(bellwether_redis_waiting_clients[3m]) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Redis clients of {{ $labels.instance }} wait for admission"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherclientswait
+
       - alert: BellwetherMemoryExhausted
         expr: rate(bellwether_memory_rejections_total[3m]) > 0
         for: 5m

@@ -34,8 +34,8 @@ import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.AnnouncedPorts;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientDescriptors;
-import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.ClientMemory;
+import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.Authority;
@@ -174,6 +174,7 @@ public final class Server implements AutoCloseable {
         var memory = new ClientMemory(node.memory());
         ports.values().forEach(port -> port.share(descriptors, memory));
         node.waitForClientsIf(memory::areClientsBehind);
+node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().count() > 0);
         this.metrics = new Metrics(node, loop, BuildVersion.number(), ports,
                 new Metrics.Storage(config.dir(), config.dir().resolve(Tables.FOLDER),
                         () -> folder.storage() instanceof RocksStorage tables

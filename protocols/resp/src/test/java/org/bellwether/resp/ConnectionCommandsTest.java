@@ -64,7 +64,7 @@ class ConnectionCommandsTest extends CommandFixture {
         assertTrue(line.startsWith("id=1001 addr=127.0.0.1:" + client.port() + " laddr=127.0.0.1:"),
                 line);
         assertTrue(line.contains(" name=worker-1 ") && line.contains(" cmd=client|info ")
-                && line.endsWith(" lib-name=jedis lib-ver=8.0.2\n"), line);
+                && line.contains(" lib-name=jedis lib-ver=8.0.2 "), line);
         expect("+OK", "CLIENT NO-EVICT ON");
         expect("+OK", "CLIENT NO-TOUCH off");
         expect("-ERR syntax error", "CLIENT NO-TOUCH x");

@@ -18,8 +18,8 @@ import org.bellwether.frontend.connections.SocketLoops;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.SecuritySettings;
-import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.LocalCluster;
+import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.loop.ThreadLoop;
@@ -79,6 +79,7 @@ final class RespCluster implements AutoCloseable {
         var server = new RespServer(backend, "test", RespConfig.DEFAULT);
         server.state().secure(security, _ -> false);
         node.node.runScripts(scripts);
+        node.node.reportWaitingClientsIf(() -> backend.node().statistics().waiting().count() > 0);
         node.node.onTick(_ -> backend.node().onTick());
         backend.start();
         return server;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.bellwether.resp.statistics.CommandStatistics;
+import org.bellwether.resp.statistics.CommandTime;
 import org.junit.jupiter.api.Test;
 
 /// The figures and logs that an operator asks a node for.
@@ -48,7 +49,7 @@ class StatisticsTest extends CommandFixture {
         for (int i = 0; i < 1_000; i++) {
             long micros = 1 + random.nextLong(1L << random.nextInt(1, 36));
             var statistics = new CommandStatistics();
-            statistics.onAnswered("get", micros, false);
+            statistics.onAnswered("get", new CommandTime(micros, micros), false);
             var figures = Objects.requireNonNull(statistics.commands().get("get"));
             long shown = figures.percentileMicros(99);
             assertTrue(shown >= micros && shown <= micros + micros / 8 + 1,

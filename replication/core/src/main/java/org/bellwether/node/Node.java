@@ -292,6 +292,12 @@ public final class Node {
         wiring.areClientsBehind = areBehind;
     }
 
+    /// Lets the status of the cluster say when this node's clients wait for admission. Called before
+    /// the start.
+    public void reportWaitingClientsIf(BooleanSupplier doClientsWait) {
+        wiring.cluster.reportWaitingClientsIf(doClientsWait);
+    }
+
     // Statistics, which are read on the loop.
 
     /// Returns the work that waits in this node at this moment.

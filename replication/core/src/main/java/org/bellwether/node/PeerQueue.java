@@ -113,10 +113,6 @@ final class PeerQueue {
                 + (transfer != null && transfer.isPublished ? transfer.frame.bytes() : 0);
     }
 
-    boolean sendsPieces() {
-        return transfer != null;
-    }
-
     boolean isMoving(long nowNanos) {
         return nowNanos - movedNanos < PAUSE_MAX.toNanos();
     }

@@ -90,6 +90,7 @@ public final class PeerCodec {
     private static final int NO_VERDICT = 0;
     private static final int DECIDED = 1;
     private static final int UNDECIDED = 2;
+    private static final int WAITING_CLIENTS_BIT = 64;
 
     /// Length and checksum of each payload.
     private static final int PAYLOAD_FIELDS_BYTES = 8;
@@ -159,9 +160,11 @@ public final class PeerCodec {
             case PeerMessage.PublishedCount(long process, long messages) ->
                 finish(begin(32).u8(PUBLISHED_COUNT).i64(process).i64(messages), List.of());
             // The first release takes a negative time for a fast disk.
-            case PeerMessage.Health(int unsyncedMillis, boolean full, boolean starved) ->
-                finish(begin(32).u8(HEALTH).i32(starved ? ~unsyncedMillis : unsyncedMillis)
-                        .bool(full), List.of());
+            case PeerMessage.Health(int unsyncedMillis, boolean full, boolean starved, boolean hasWaitingClients) -> {
+                var out = begin(32).u8(HEALTH).i32(starved ? ~unsyncedMillis : unsyncedMillis)
+                        .bool(full);
+                yield finish(hasWaitingClients ? out.bool(true) : out, List.of());
+            }
             case PeerMessage.Healths(var nodes) -> {
                 var out = begin(32 + NODE_HEALTH_BYTES * nodes.size()).u8(HEALTHS)
                         .i32(nodes.size());
@@ -411,7 +414,8 @@ public final class PeerCodec {
     private static PeerMessage readHealth(FieldReader in) {
         int millis = in.i32();
         boolean starved = millis < 0;
-        return new PeerMessage.Health(starved ? ~millis : millis, in.bool(), starved);
+        return new PeerMessage.Health(starved ? ~millis : millis, in.bool(), starved,
+                !in.isAtEnd() && in.bool());
     }
 
     private static PeerMessage readHealths(FieldReader in) {
@@ -425,12 +429,14 @@ public final class PeerCodec {
         troubles.removeIf(trouble -> (bits & bit(trouble)) == 0);
         var linkTroubles = EnumSet.allOf(LinkTrouble.class);
         linkTroubles.removeIf(trouble -> (bits & bit(trouble)) == 0);
-        return new PeerMessage.Seen(node, lagBytes, troubles, linkTroubles);
+        return new PeerMessage.Seen(node, lagBytes, troubles, linkTroubles,
+                (bits & WAITING_CLIENTS_BIT) != 0);
     }
 
     private static int bits(PeerMessage.Seen seen) {
         return seen.troubles().stream().mapToInt(PeerCodec::bit).sum()
-                + seen.linkTroubles().stream().mapToInt(PeerCodec::bit).sum();
+                + seen.linkTroubles().stream().mapToInt(PeerCodec::bit).sum()
+                + (seen.hasWaitingClients() ? WAITING_CLIENTS_BIT : 0);
     }
 
     private static int bit(Trouble trouble) {

@@ -107,14 +107,25 @@ public sealed interface PeerMessage {
     /// @param unsyncedMillis how long the oldest unsynced write has been waiting; 0 if there is none
     /// @param full           whether the node accepts only writes for which space is reserved
     /// @param starved        whether the node gets too little processor time
-    record Health(int unsyncedMillis, boolean full, boolean starved) implements OfNodes {}
+    /// @param hasWaitingClients whether clients wait for admission; only under version 8 of the rules
+    record Health(int unsyncedMillis, boolean full, boolean starved,
+            boolean hasWaitingClients) implements OfNodes {
+        public Health(int unsyncedMillis, boolean full, boolean starved) {
+            this(unsyncedMillis, full, starved, false);
+        }
+    }
 
     /// Problems of all nodes, as the leader sees them.
     record Healths(List<Seen> nodes) implements OfNodes {}
 
     /// @param lagBytes size of the entries that the node has not applied; -1 if unknown
     record Seen(NodeId node, long lagBytes, Set<Trouble> troubles,
-            Set<LinkTrouble> linkTroubles) {}
+            Set<LinkTrouble> linkTroubles, boolean hasWaitingClients) {
+        public Seen(NodeId node, long lagBytes, Set<Trouble> troubles,
+                Set<LinkTrouble> linkTroubles) {
+            this(node, lagBytes, troubles, linkTroubles, false);
+        }
+    }
 
     /// Asks for a [Pong] at once. Sent only under version 7 of the rules.
     record Ping(long tick) implements OfNodes {}

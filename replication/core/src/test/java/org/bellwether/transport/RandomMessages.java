@@ -111,6 +111,9 @@ final class RandomMessages {
         all.add(new PeerMessage.PieceRequest(random.nextLong(), random.nextInt(1 << 28)));
         all.add(new PeerMessage.Piece(random.nextLong(), random.nextInt(1 << 28), payload()));
         all.add(new PeerMessage.Heaps(Map.of(node(), natural())));
+        all.add(new PeerMessage.ExecutionTimes(random.nextLong(),
+                List.of(new PeerMessage.ExecutionTime(random.nextInt(9), random.nextInt(1_024),
+                        random.nextInt(60_000)))));
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.Stopping());
         all.add(new PeerMessage.LinkRenewed());

@@ -2,6 +2,7 @@ package org.bellwether.server.rules;
 
 import java.util.List;
 import java.util.UUID;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
@@ -16,10 +17,11 @@ import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Versioned;
 import org.bellwether.node.requests.Receipts;
 import org.bellwether.node.requests.SequenceReceipt;
+import org.bellwether.transport.Addressee;
 import org.bellwether.transport.BadFrameException;
 import org.bellwether.transport.PeerMessage;
 
-/// Samples of what version 8 has added: a sequence, its result, and each form of its receipt.
+/// Samples of what version 8 has added: sequences with their receipts, and messages for admission.
 final class Version8Encodings {
     static final String NAME = "version-8-encodings";
     private static final NodeId NODE = new NodeId(new UUID(1, 2));
@@ -45,7 +47,10 @@ final class Version8Encodings {
                 reply(new Result.Performed(List.of(FOUND, refused, STEPS), false, true, 10)));
         samples.add("declined step", reply(Result.Performed.NOTHING));
         addReceipts(samples);
-        return samples.entries();
+samples.add("forward with callers", new PeerMessage.Forward(9, Addressee.leaderOf(2), 3, Ack.QUORUM, List.of(new byte[] {1}), 8, List.of(new PeerMessage.Forward.Caller(true, 7))));
+samples.add("execution times", new PeerMessage.ExecutionTimes(9, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
+samples.add("health with waiting clients", new PeerMessage.Health(1, false, false, true));
+return samples.entries();
     }
 
     private static void addReceipts(EncodingSamples samples) {

@@ -31,6 +31,7 @@ import org.bellwether.resp.scripts.ClientScript;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptCommands;
 import org.bellwether.resp.session.WatchedKey;
+import org.bellwether.resp.statistics.CommandTime;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `EXEC`. The queued commands become one command of the store, whose result contains a result
@@ -92,7 +93,7 @@ final class Transaction implements ReplyFormat {
                     && parts.size() < queued.size(); i++) {
                 var next = queued.get(parts.size());
                 // The time counts for `EXEC`.
-                node.statistics().commands().onAnswered(next.name(), 1, false);
+                node.statistics().commands().onAnswered(next.name(), CommandTime.SHORTEST, false);
                 parts.add(part(next));
                 publishes |= parts.getLast() instanceof Part.Immediate
                         && next.publishes();

@@ -16,10 +16,11 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.permissions.Denial;
 import org.bellwether.resp.statistics.AclLog.Refused;
 import org.bellwether.resp.statistics.ClientStatistics;
+import org.bellwether.resp.statistics.CommandTime;
 
 /// Enters each answered request into the figures and the logs of its node.
 final class AnsweredRequests {
-    private static final int NANOS_PER_MICRO = 1_000;
+
     /// Each key takes a read of its own, all in one turn of the loop.
     private static final int MISSES_MAX = 1_024;
 
@@ -36,6 +37,7 @@ final class AnsweredRequests {
     /// @param errors the number of errors in the reply
     void add(RespRequest request, long errors, long nowNanos) {
         statistics.counters().errors += errors;
+        request.connection().totals().commands++;
         var ending = errors == 0 ? Ending.OK : endingWithErrors(request);
         addToCommand(request, ending != Ending.OK, nowNanos);
         if (errors > 0) addIfRefusedWrite(request);
@@ -77,21 +79,21 @@ final class AnsweredRequests {
         }
         if (request.isQueued()) return;
         var session = request.session();
-        add(session, command, request.arguments(), nowNanos - request.startedNanos(), hasFailed);
+        add(session, command, request.arguments(),
+                CommandTime.ofNanos(request.executionNanos(), nowNanos - request.startedNanos()),
+                hasFailed);
         if (hasFailed) logIfDenied(request, command);
         if (!hasFailed && session.server().keyspaceEvents().reportsMisses()) reportMisses(request);
     }
 
     /// Enters a command that has run for so long.
-    void add(Session session, ServedCommand command, Arguments arguments, long nanos,
+    void add(Session session, ServedCommand command, Arguments arguments, CommandTime time,
             boolean hasFailed) {
-        long micros = Math.max(1, nanos / NANOS_PER_MICRO);
-        statistics.commands().onAnswered(command.name(), micros, hasFailed);
-        boolean isSlow = statistics.slowLog().takes(micros);
-        // These wait because their clients have asked for it.
-        if (command.name().startsWith("wait")) return;
+        long micros = time.executionMicros();
+        statistics.commands().onAnswered(command.name(), time, hasFailed);
+
         statistics.spikes().onAnswered(micros);
-        if (isSlow) {
+        if (statistics.slowLog().takes(micros)) {
             statistics.slowLog().add(micros, arguments, ClientLine.remote(session),
                     session.client().name());
         }

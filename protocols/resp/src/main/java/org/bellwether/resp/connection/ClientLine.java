@@ -15,6 +15,7 @@ public final class ClientLine {
         long now = System.nanoTime();
         var connection = session.connection();
         var subscriptions = session.subscriptions();
+        var totals = connection.totals();
         return "id=" + session.id() + " addr=" + remote(session) + " laddr=" + local(session)
                 + " fd=-1 name=" + session.client().name() + " age=" + session.ageSeconds(now)
                 + " idle="
@@ -29,6 +30,8 @@ public final class ClientLine {
                 + session.auth().user() + " redir="
                 + redirect(session) + " resp=" + (connection.isResp3() ? 3 : 2) + " lib-name="
                 + session.client().library() + " lib-ver=" + session.client().libraryVersion()
+                + " tot-net-in=" + totals.receivedBytes + " tot-net-out=" + totals.sentBytes
+                + " tot-cmds=" + totals.commands
                 + "\n";
     }
 

@@ -21,6 +21,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RespWriter;
+import org.bellwether.resp.statistics.CommandTime;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the loops of the sockets answer `GET`. They parse the requests, and write the replies.
@@ -71,6 +72,7 @@ final class GetBatches {
             for (var result : results)
                 ReplyFormats.VALUE.applied(result, out);
             int bytes = out.pendingBytes();
+            connection.totals().sentBytes.addAndGet(bytes);
             var _ = ctx.writeAndFlush(out.take(), ctx.voidPromise());
             return bytes;
         }
@@ -177,11 +179,13 @@ final class GetBatches {
         var session = gets.connection.session();
         long nanos = nowNanos - gets.arrivedNanos;
         session.begin(get.name());
+        gets.connection.totals().commands += gets.results.size();
         for (int i = 0; i < gets.results.size(); i++) {
             server.counters().commands++;
             server.counters().countLookups(gets.results.get(i));
             server.clientPort().requests().record(Operation.READ, Ending.OK, nanos);
-            answered.add(session, get, gets.received.requests().get(i).arguments(), nanos, false);
+            answered.add(session, get, gets.received.requests().get(i).arguments(),
+                    CommandTime.ofNanos(0, nanos), false);
         }
     }
 

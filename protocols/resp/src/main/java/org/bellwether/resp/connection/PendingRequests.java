@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRequests {
     /// A started request takes this much more, for its plan and its place in the order.
     private static final int PLAN_BYTES = 128;
+    private static final long LONG_WAIT_NANOS = Duration.ofMillis(500).toNanos();
     private static final int STARTED_MAX = 4 * Limits.RESP_PIPELINE_MAX;
 
     private final RespBounds bounds;
@@ -87,8 +89,13 @@ final class PendingRequests {
                 && !lacksPermit(next));
     }
 
-    /// Whether the next request waits for [Admission].
-    boolean awaitsPermit() { return !waiting.isEmpty() && lacksPermit(waiting.getFirst()); }
+    /// Whether the next request waits for [Admission], or the first has been in the store for long.
+    boolean waitsForTurn(long nowNanos) {
+        var first = started.peekFirst();
+        if (first == null || first.step() == null || hasReply(first)) return false;
+        return nowNanos - first.startedNanos() >= LONG_WAIT_NANOS
+                || (hasWaiting() && lacksPermit(waiting.getFirst()));
+    }
 
     /// As in Redis, a client may send commands and leave. Its connection then closes at the first
     /// reply, so the commands cannot wait for that.

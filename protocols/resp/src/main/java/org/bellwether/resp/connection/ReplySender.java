@@ -129,7 +129,10 @@ final class ReplySender {
             finalError = null;
         }
         var replies = out.take();
-        if (replies != null) server.counters().sentBytes += replies.readableBytes();
+        if (replies != null) {
+            server.counters().sentBytes += replies.readableBytes();
+            connection.totals().sentBytes.addAndGet(replies.readableBytes());
+        }
         if (replies instanceof CompositeByteBuf) SlicedWrites.addTo(ctx.channel());
         if (hasSentLast) {
             if (replies != null) replies.release();

@@ -124,13 +124,16 @@ final class RequestDispatcher {
     private void answer(RespRequest request, Action.Answer answer) {
         long errors = out.errorCount();
         int start = out.pendingBytes();
+        long beganNanos = System.nanoTime();
         order.beginReply();
         try {
             answer.write(session, request.arguments(), out);
         } catch (CommandError refused) {
             out.error(refused.reply());
         }
-        server.answered().add(request, out.errorCount() - errors, System.nanoTime());
+        long nowNanos = System.nanoTime();
+        request.addExecutionTime(nowNanos - beganNanos);
+        server.answered().add(request, out.errorCount() - errors, nowNanos);
         order.endReply(session.replies().isMute());
         if (pending.isIdle())
             memory.release(request);

@@ -59,6 +59,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final ConnectionWait blocking = new ConnectionWait(this);
     private final RequestMemory memory;
     private final ConnectionPops pops;
+    private final ClientTotals totals = new ClientTotals();
     private final CeleryDetector celery = new CeleryDetector();
     private @Nullable ChannelHandlerContext context;
     private @Nullable ClientSocket socket;
@@ -167,6 +168,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
                 ? parsed
                 : new ReceivedBytes((ByteBuf) message);
         server.counters().receivedBytes += bytes.bytes().readableBytes();
+        totals.receivedBytes += bytes.bytes().readableBytes();
         timeouts.restartSilence();
         if (ending) onRequestDropped();
         if (bytes.hasOnlyGets() && joinsBatch(bytes)) return;
@@ -623,6 +625,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return pending.readsAnswered();
     }
 
+    ClientTotals totals() { return totals; }
+
     ConnectionPops pops() {
         return pops;
     }
@@ -641,7 +645,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     public AdmissionShare share() { return share; }
 
     /// Whether a request waits because the store is busy with earlier ones.
-    public boolean awaitsAdmission() { return writes.stopsReading() || pending.awaitsPermit(); }
+    boolean waitsForTurn(long nowNanos) {
+        return writes.stopsReading() || pending.waitsForTurn(nowNanos);
+    }
 
     /// Whether a command waits for data, for replicas, or for the end of a pause.
     public boolean isBlocked() {

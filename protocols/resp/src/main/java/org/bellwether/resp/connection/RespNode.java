@@ -113,10 +113,18 @@ public final class RespNode {
 
     private void onSecond() {
         statistics.onSecond();
+        statistics.waiting().add(countWaiting());
         monitors.onSecond();
         if (awaitsUpgrade && Capability.CLUSTER_SETTINGS.isIn(store)) storeLocalValues();
         // Lets the node count its keys before the first `INFO` asks.
         if (!ports.isEmpty()) usage();
+    }
+
+    /// Without a leader, and in a pause, clients wait for another reason than load.
+    private long countWaiting() {
+        if (pause.isActive() || !store.node().leaderServes()) return 0;
+        long nowNanos = System.nanoTime();
+        return connections().stream().filter(each -> each.waitsForTurn(nowNanos)).count();
     }
 
     public void close() {

@@ -4,10 +4,10 @@ import org.bellwether.api.Settings;
 
 /// All figures about the Redis clients of one node.
 public record ClientStatistics(CommandStatistics commands, SlowLog slowLog, LatencySpikes spikes,
-        AclLog aclLog, Counters counters, Rates rates) {
+        AclLog aclLog, Counters counters, Rates rates, WaitingClients waiting) {
     public ClientStatistics() {
         this(new CommandStatistics(), new SlowLog(), new LatencySpikes(), new AclLog(),
-                new Counters(), new Rates());
+                new Counters(), new Rates(), new WaitingClients());
     }
 
     public void configure(Settings settings) {

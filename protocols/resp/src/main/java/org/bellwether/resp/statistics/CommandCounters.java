@@ -3,7 +3,7 @@ package org.bellwether.resp.statistics;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The calls of one command. Durations are those that the client sees, with the wait for other nodes.
+/// The calls of one command. As in Redis, their durations leave out all waiting.
 public final class CommandCounters {
     /// Each doubling of the duration is divided into 2 to the power of this many buckets.
     private static final int FINE_BITS = 3;
@@ -12,14 +12,16 @@ public final class CommandCounters {
     private final long[] buckets = new long[BUCKETS];
     private long calls;
     private long micros;
+    private long latencyMicros;
     private long rejected;
     private long failed;
 
-    void addCall(long durationMicros, boolean hasFailed) {
+    void addCall(CommandTime time, boolean hasFailed) {
         calls++;
-        micros += durationMicros;
+        micros += time.executionMicros();
+        latencyMicros += time.latencyMicros();
         if (hasFailed) failed++;
-        buckets[Math.min(BUCKETS - 1, bucketOf(durationMicros))]++;
+        buckets[Math.min(BUCKETS - 1, bucketOf(time.executionMicros()))]++;
     }
 
     void addRejected() {
@@ -33,6 +35,9 @@ public final class CommandCounters {
     public long micros() {
         return micros;
     }
+
+    /// Returns the sum of the times from the start of the calls to their replies.
+    public long latencyMicros() { return latencyMicros; }
 
     /// Returns the number of requests that were refused before they ran. They are no calls.
     public long rejected() {

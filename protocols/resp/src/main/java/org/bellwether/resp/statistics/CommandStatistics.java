@@ -37,11 +37,11 @@ public final class CommandStatistics {
     }
 
     /// @param hasFailed whether the reply is the last error
-    public void onAnswered(String command, long micros, boolean hasFailed) {
+    public void onAnswered(String command, CommandTime time, boolean hasFailed) {
         if (hasFailed && REJECTIONS.contains(lastCode))
             onRejected(command);
         else
-            figuresOf(command).addCall(micros, hasFailed);
+            figuresOf(command).addCall(time, hasFailed);
     }
 
     public void onRejected(String command) {

@@ -3,6 +3,7 @@ package org.bellwether.node.membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
@@ -185,6 +186,10 @@ public final class ClusterMonitor {
             case PeerMessage.CorruptionReport _ -> {
             }
         }
+    }
+
+    public void reportWaitingClientsIf(BooleanSupplier doClientsWait) {
+        health.doClientsWait = doClientsWait;
     }
 
     /// Whether so many voters are full that new entries could not be committed.

@@ -118,7 +118,7 @@ final class ClusterViewBuilder {
                 warnings(raft, peers, undecided));
     }
 
-    private static List<String> warnings(Raft raft, List<ClusterView.Peer> peers,
+    private List<String> warnings(Raft raft, List<ClusterView.Peer> peers,
             boolean undecided) {
         var warnings = new ArrayList<String>();
         if (raft.leader() == null)
@@ -142,6 +142,11 @@ final class ClusterViewBuilder {
             }
             peer.linkTroubles().stream().sorted()
                     .forEach(trouble -> warnings.add(peer.member().name() + ": " + trouble.text()));
+            var seen = health.healthOf(peer.member().id());
+            if (seen != null && seen.hasWaitingClients() && raft.leader() != null)
+                warnings.add(
+                        peer.member().name() + ": its Redis clients wait for admission, because the"
+                                + " cluster is busy; see SLOWLOG GET and CLIENT LIST on each node");
         }
         return List.copyOf(warnings);
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
@@ -22,6 +23,7 @@ import org.bellwether.node.membership.Diagnosis.Symptom;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage.Health;
@@ -52,6 +54,7 @@ final class NodeHealth {
     private final PauseMeter pauses;
     private final Duration tick;
     private boolean reportedFull;
+    BooleanSupplier doClientsWait = () -> false;
 
     /// Used by a leader only.
     private final Map<NodeId, HealthRecord> records = new TreeMap<>();
@@ -115,7 +118,8 @@ final class NodeHealth {
         return new Health((int) Math.min(unsynced, Integer.MAX_VALUE),
                 logWriter.isFull() || !storage.hasRoom()
                         || storage.isCongested() && storage.isFull(),
-                pauses.isStarved());
+                pauses.isStarved(),
+                doClientsWait.getAsBoolean() && storage.metadata().version() >= RulesVersion.V8);
     }
 
     void becameLeader() {
@@ -188,7 +192,8 @@ final class NodeHealth {
         record.linkTroubles.update(linkTroublesOf(id), nowNanos,
                 (trouble, begins) -> addEvent(raft, member, trouble.text(), begins));
         return new Seen(id, known ? replicationLag.bytesBehind(applied) : -1,
-                record.troubles.toSet(), record.linkTroubles.toSet());
+                record.troubles.toSet(), record.linkTroubles.toSet(),
+                !isSilent && report != null && report.hasWaitingClients());
     }
 
     private Set<LinkTrouble> linkTroublesOf(NodeId node) {

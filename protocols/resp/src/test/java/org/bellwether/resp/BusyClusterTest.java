@@ -1,0 +1,245 @@
+package org.bellwether.resp;
+
+import static org.bellwether.node.LocalCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Redis clients wait for a busy cluster, and a pipeline ends at its first failed write.
+@Timeout(120)
+class BusyClusterTest {
+    private static final String ENDLESS = "while true do end";
+
+    private final AtomicInteger forwarded = new AtomicInteger();
+    private RespCluster ports;
+    private RunningNode leader;
+    private RunningNode replica;
+    private RespClient admin;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        ports = new RespCluster(dir, RulesVersion.NEWEST);
+        leader = ports.cluster.leader();
+        replica = ports.cluster.replica();
+        admin = ports.connect(leader);
+        leader.transport.dropsReceived = message -> {
+            if (message instanceof PeerMessage.Forward forward)
+                forwarded.addAndGet(forward.commands().size());
+            return false;
+        };
+    }
+
+    @AfterEach
+    void stop() throws Exception { ports.close(); }
+
+    private void awaitClient(String part) {
+        await(part, () -> new CacheClient(admin).say("CLIENT LIST").contains(part));
+    }
+
+    /// Keeps the leader busy for 5 seconds.
+    private RespClient occupyLeader() throws IOException {
+        var client = ports.connect(leader).send("EVAL", ENDLESS, "0");
+        awaitClient("cmd=eval ");
+        return client;
+    }
+
+    private void releaseLeader() {
+        await("a script to kill", () -> new CacheClient(admin).say("SCRIPT KILL").contains("OK"));
+    }
+
+    private static void assertError(String code, Object reply) {
+        assertTrue(reply.toString().startsWith("-" + code), reply::toString);
+    }
+
+    /// Takes the patience from the first write of each forward, so that a busy leader fails it.
+    private void failFirstForwardedWrites() {
+        replica.transport.sendFilter = message -> {
+            if (!(message instanceof PeerMessage.Forward it) || it.callers().isEmpty())
+                return Optional.of(message);
+            var callers = new ArrayList<>(it.callers());
+            callers.set(0, new PeerMessage.Forward.Caller(false, callers.getFirst().pipelineId()));
+            return Optional.of(new PeerMessage.Forward(it.id(), it.addressee(), 1_000, it.ack(),
+                    it.commands(), it.oldestUnanswered(), callers));
+        };
+    }
+
+    @Test
+    void requestsOutlastTheirTimeoutOnABusyLeader_andOnlyTheCauseIsInTheSlowLog()
+            throws IOException {
+        admin.say("CONFIG SET slowlog-log-slower-than 2000000");
+        occupyLeader();
+        var guilty = ports.connect(replica);
+        guilty.say("CLIENT SETNAME guilty");
+        guilty.send("EVAL", ENDLESS, "0");
+        await("the second script", () -> forwarded.get() > 0);
+        var clients = new ArrayList<RespClient>();
+        for (var node : ports.leaderAndReplica()) {
+            clients.add(ports.connect(node).lines("INCR n; ".repeat(600)));
+            clients.add(ports.connect(node).lines("INCR n; STRLEN n; ".repeat(300)));
+        }
+
+        for (var client : clients)
+            client.read(600).forEach(reply -> assertTrue(reply instanceof Long, reply::toString));
+        assertEquals("1800", admin.say("GET n"));
+        assertError("ERR", guilty.read());
+        var slow = (List<?>) guilty.say("SLOWLOG GET");
+        assertEquals(1, slow.size(), slow::toString);
+        assertEquals("guilty", ((List<?>) slow.getFirst()).getLast());
+    }
+
+    @Test
+    void aConnectionHasFewHeavyCommandsInTheStore() throws IOException {
+        occupyLeader();
+        var heavy = ports.connect(replica).lines("ZREMRANGEBYRANK z 0 9999; ".repeat(500));
+        await("the first removals", () -> forwarded.get() > 0);
+        assertEquals(0L, ports.connect(replica).say("ZCARD z"));
+
+        assertTrue(forwarded.get() <= 32, forwarded::toString);
+        releaseLeader();
+        assertEquals(Collections.nCopies(500, 0L), heavy.read(500));
+    }
+
+    @Test
+    void aClientMaySendManyCommandsAndLeave() throws IOException {
+        ports.connect(leader).lines("DEL k; INCR n; ".repeat(200)).close();
+
+        await("all commands", () -> new CacheClient(admin).say("GET n").contains("200"));
+    }
+
+    @Test
+    void hundredsOfClientsScanAtOnce() throws IOException {
+        admin.say("EVAL for\ti=1,3000\tdo\tredis.call('set',i,i)end 0");
+        var clients = new ArrayList<RespClient>();
+        for (int i = 0; i < 200; i++)
+            clients.add(ports.connect(leader));
+
+        for (var client : clients)
+            client.lines("SCAN 0 COUNT 1000; INCR 1; KEYS 2999");
+        for (var client : clients) {
+            var replies = client.read(3);
+            assertTrue(replies.getFirst() instanceof List, replies::toString);
+            assertEquals(List.of("2999"), replies.getLast());
+        }
+    }
+
+    @Test
+    void theLeaderDropsTheWritesBehindOneThatItHasFailed() throws IOException {
+        var subscriber = ports.subscribe(replica, "news");
+        occupyLeader();
+        failFirstForwardedWrites();
+        var client = ports.connect(replica).lines(
+                "RPUSH jobs 1; RPUSH jobs 2; PUBLISH news lost; RPUSH jobs 3; MULTI; INCR n");
+
+        assertError("TRYAGAIN", client.read());
+        releaseLeader();
+        client.read(3).forEach(reply -> assertError("TRYAGAIN", reply));
+        client.assertEnded();
+        assertEquals(0L, admin.say("LLEN jobs"));
+        admin.say("PUBLISH news next");
+        RespCluster.assertHears(subscriber, "next");
+    }
+
+    @Test
+    void aClientThatWaitsForEachReplyKeepsItsConnection() throws IOException {
+        occupyLeader();
+        failFirstForwardedWrites();
+        var client = ports.connect(replica);
+
+        assertError("TRYAGAIN", client.say("RPUSH jobs 1"));
+        replica.transport.sendFilter = Optional::of;
+        releaseLeader();
+        assertEquals(1L, client.say("RPUSH jobs 1"));
+    }
+
+    @Test
+    void noWriteIsRepeatedBehindAnUnknownOne() throws IOException {
+        var client = ports.connect(leader);
+        leader.transport.isolated = true;
+        client.line("RPUSH jobs 1");
+        await("another leader", () -> ports.cluster.nodes().stream()
+                .anyMatch(node -> !node.equals(leader) && node.view().leads()));
+        client.line("RPUSH jobs 2");
+
+        assertError("UNKNOWN", client.read());
+        leader.transport.isolated = false;
+        assertError("", client.read());
+        client.assertEnded();
+        assertEquals(0L, ports.connect(replica).say("LLEN jobs"));
+    }
+
+    @Test
+    void anErrorThatRedisHasTooAffectsOnlyItsCommand() throws IOException {
+        var replies = ports.connect(replica).sayAll("SET k v; RPUSH k 1; RPUSH jobs 1");
+
+        assertError("WRONGTYPE", replies.get(1));
+        assertEquals(1L, replies.getLast());
+    }
+
+    @Test
+    void aPopThatHasWaitedTakesNothingIfItsClientHasGone() throws IOException {
+        admin.say("RPUSH jobs 1");
+        var script = occupyLeader();
+        var worker = ports.connect(leader).line("LPOP jobs");
+        awaitClient("cmd=lpop ");
+        worker.close();
+
+        assertError("ERR", script.read());
+        assertEquals("1", admin.say("LPOP jobs"));
+    }
+
+    @Test
+    void aBlockingTimeoutCountsFromTheArrival() throws IOException {
+        occupyLeader();
+        var waited = ports.connect(leader).lines("INCR n; BLPOP jobs 4");
+        assertEquals(1L, waited.read());
+
+        admin.say("BLPOP other 2");
+        assertTrue(waited.hasReply());
+    }
+
+    @Test
+    void clientInfoHasTheTotals() throws IOException {
+        var client = ports.connect(replica);
+        client.say("PING");
+        client.say("GET k");
+
+        var line = client.say("CLIENT INFO").toString();
+        assertTrue(line.endsWith(" tot-net-in=60 tot-net-out=12 tot-cmds=2\n"), line);
+    }
+
+    @Test
+    void eachNodeKnowsWhereClientsWait() throws IOException {
+        occupyLeader();
+        occupyLeader();
+        var client = ports.connect(replica).line("INCR n");
+
+        for (var node : ports.cluster.nodes())
+            await("the warning", () -> warnsOfReplica(node));
+        admin.say("SCRIPT KILL");
+        assertEquals(1L, client.read());
+        await("its end", () -> !warnsOfReplica(leader));
+    }
+
+    private boolean warnsOfReplica(RunningNode node) {
+        var warning = replica.view().self().name() + ": its Redis clients wait for admission";
+        return CompletableFuture
+                .supplyAsync(() -> node.node.store().cluster().warnings(), ports.loop()).join()
+                .toString().contains(warning);
+    }
+}
