@@ -35,6 +35,7 @@ public final class FaultyStorage extends ForwardingStorage {
     /// Whether restored tables cannot be read back.
     public volatile boolean corruptsRestores;
     public volatile boolean lacksRoom;
+    volatile boolean needsDiskSpace;
     volatile boolean refusedCommit;
     /// Number of calls of [#isCongested] after which commits succeed again; 0 for never.
     public int checksUntilRecovery;
@@ -155,6 +156,11 @@ public final class FaultyStorage extends ForwardingStorage {
     @Override
     public boolean isFull() {
         return refusedCommit && commitFault == CommitFault.FULL;
+    }
+
+    @Override
+    public boolean needsDiskSpace() {
+        return needsDiskSpace;
     }
 
     @Override

@@ -192,6 +192,35 @@ class SnapshotTest {
     }
 
     @Test
+    void tablesThatNeedSpaceGetItFromTheLogAndTheViewOfATransfer() throws Exception {
+        try (var cluster = cluster(1)) {
+            var leader = cluster.leader();
+            put(leader, 0, 200);
+            await("log compaction", () -> base(leader) > 100);
+            var transfers = new ConcurrentSkipListSet<Long>();
+            leader.transport.sendFilter = message -> {
+                if (!(message instanceof PeerMessage.SnapshotSlice slice))
+                    return Optional.of(message);
+                transfers.add(slice.transfer());
+                return Optional.empty();
+            };
+            var newNode = cluster.join(leader, "n2");
+            await("a slice", () -> !transfers.isEmpty());
+            newNode.transport.isolated = true;
+            put(leader, 200, 200);
+
+            leader.storage.needsDiskSpace = true;
+            await("compaction of the held entries", () -> base(leader) > 300);
+            await("the end of the transfer", () -> CompletableFuture
+                    .supplyAsync(leader.node::snapshotsBeingSent, leader.loop).join() == 0);
+
+            leader.transport.sendFilter = Optional::of;
+            newNode.transport.isolated = false;
+            await("the new node to catch up", () -> newNode.view().notReady() == null);
+        }
+    }
+
+    @Test
     void oneSnapshotSufficesIfLessThanItsSizeIsWrittenMeanwhile() throws Exception {
         var tight = new MaintenanceConfig(EAGER.flushBytes(), EAGER.flushAfter(), 0, Duration.ZERO,
                 256 * KIB, EAGER.markerEvery(), EAGER.sliceBytes(), 0);

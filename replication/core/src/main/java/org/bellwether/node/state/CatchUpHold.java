@@ -37,12 +37,12 @@ final class CatchUpHold {
     ///
     /// @param matchIndex the end of the receiver's log
     /// @return false if the receiver has caught up, or is too far behind
-    boolean advance(LogMark applied, long matchIndex, boolean isDiskNearlyFull) {
+    boolean advance(LogMark applied, long matchIndex) {
         if (matchIndex >= latest.index) return false;
         latest = applied;
         while (!ahead.isEmpty() && ahead.getFirst().index <= matchIndex)
             reached = ahead.removeFirst();
-        long limit = lagBytesMax + (isDiskNearlyFull ? 0 : snapshotBytes);
+        long limit = lagBytesMax + snapshotBytes;
         var last = ahead.isEmpty() ? reached : ahead.getLast();
         if (applied.bytes - last.bytes > limit / MARKS_PER_LIMIT) ahead.addLast(applied);
         return applied.bytes - reached.bytes <= limit;

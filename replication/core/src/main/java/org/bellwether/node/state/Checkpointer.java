@@ -15,7 +15,7 @@ import org.bellwether.storage.StorageCongestedException;
 
 /// Regularly makes the tables durable, and then compacts the log. It keeps the end of the log for
 /// replicas that are not far behind, the entries that the receiver of a snapshot needs, and those
-/// that the backups lack.
+/// that the backups lack. A nearly full disk keeps none of these, so that it need not refuse writes.
 final class Checkpointer {
     private static final long SECOND = 1_000_000_000L;
     /// Pause after a checkpoint that failed because the disk was full.
@@ -100,8 +100,8 @@ final class Checkpointer {
             olderThanKeepTime = samples.removeFirst().applied;
         if (!flushing && !installing && nowNanos - retryNanos >= 0 && isFlushDue(nowNanos))
             flush(nowNanos);
-        source.advanceHolds(raft, new LogMark(storage.appliedIndex(), bytesApplied),
-                isNearlyFull());
+        source.advanceHolds(raft, new LogMark(storage.appliedIndex(), bytesApplied));
+        if (storage.needsDiskSpace()) source.cancelOutdatedTransfers(raft);
         if (!compacting && !suspected) compactLog(raft);
         storage.reclaimSpace();
     }
@@ -163,12 +163,9 @@ final class Checkpointer {
     private void compactLog(Raft raft) {
         long applied = Math.min(storage.appliedIndex(), raft.appliedAndSyncedIndex());
         long through = Math.min(storage.durableIndex(), applied);
-        // A full disk keeps only what this node needs, because it could accept no writes otherwise.
-        boolean full = logWriter.isFull();
-        // A nearly full disk keeps no entries for replicas that are behind, so that it need not refuse writes.
         boolean nearlyFull = isNearlyFull();
-        if (!nearlyFull) through = Math.min(through, olderThanKeepTime);
-        if (!full) through = Math.min(through, source.neededAfter());
+        if (!nearlyFull)
+            through = Math.min(through, Math.min(olderThanKeepTime, source.neededAfter()));
         if (nearlyFull) {
             if (through <= compactedWhenFull) return;
             compact(through, 0, asked -> {

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
@@ -40,6 +42,7 @@ public final class SnapshotSource {
     private final BackgroundThread background;
     private final NodeContext context;
     private final MaintenanceConfig config;
+    private final int silentTicksMax;
     private final Consumer<TableChecksum> damaged;
     private final Map<NodeId, OutgoingTransfer> transfers = new TreeMap<>();
     private final Map<NodeId, CatchUpHold> holds = new TreeMap<>();
@@ -88,12 +91,14 @@ public final class SnapshotSource {
 
     /// @param damaged told the checksum of this node's rows if it is not the one of its metadata
     SnapshotSource(SnapshotStorage storage, Loop loop, BackgroundThread background,
-            NodeContext context, MaintenanceConfig config, Consumer<TableChecksum> damaged) {
+            NodeContext context, MaintenanceConfig config, ClusterConfig cluster,
+            Consumer<TableChecksum> damaged) {
         this.storage = storage;
         this.loop = loop;
         this.background = background;
         this.context = context;
         this.config = config;
+        this.silentTicksMax = cluster.ticks(IDLE_MAX);
         this.damaged = damaged;
         this.nextSliceNanos = loop.nanoTime();
     }
@@ -198,15 +203,34 @@ public final class SnapshotSource {
     }
 
     /// Moves or ends each [CatchUpHold]. After the transfer, only the leader holds its log, and only
-    /// for a connected receiver.
-    void advanceHolds(Raft raft, LogMark applied, boolean isDiskNearlyFull) {
+    /// for a receiver that answers: the link of a frozen node stays open.
+    void advanceHolds(Raft raft, LogMark applied) {
         holds.entrySet().removeIf(held -> {
-            var report = raft.report(held.getKey());
-            boolean isActive = transfers.containsKey(held.getKey())
-                    || report != null && report.connected();
-            return !isActive || !held.getValue().advance(applied,
-                    report == null ? 0 : report.matchIndex(), isDiskNearlyFull);
+            var receiver = held.getKey();
+            var hold = held.getValue();
+            var report = raft.report(receiver);
+            boolean isActive = transfers.containsKey(receiver)
+                    || report != null && report.connected()
+                            && report.silentTicks() <= silentTicksMax;
+            return !isActive || !hold.advance(applied, matchIndex(raft, receiver))
+                    || !canContinue(raft, receiver, hold.neededAfter());
         });
+    }
+
+    /// Cancels the transfers that the log cannot continue, because their views keep overwritten
+    /// rows on the disk. Others go on, so that the data of a full disk can move to a larger one.
+    void cancelOutdatedTransfers(Raft raft) {
+        closeIf(sending -> !canContinue(raft, sending.to, sending.head.position().index()));
+    }
+
+    /// Whether the log has the next entry for a receiver that has reached at least this index.
+    private static boolean canContinue(Raft raft, NodeId receiver, long index) {
+        return Math.max(index, matchIndex(raft, receiver)) >= raft.base().index();
+    }
+
+    private static long matchIndex(Raft raft, NodeId receiver) {
+        var report = raft.report(receiver);
+        return report == null ? 0 : report.matchIndex();
     }
 
     /// Returns the index after which receivers need the log, or [Long#MAX_VALUE] if there are none.
@@ -239,8 +263,12 @@ public final class SnapshotSource {
     public record Progress(long keys, long keysTotal, long bytes, long index, long startedNanos) {}
 
     void expire(long nowNanos) {
+        closeIf(sending -> nowNanos - sending.usedNanos > IDLE_MAX.toNanos());
+    }
+
+    private void closeIf(Predicate<OutgoingTransfer> hasEnded) {
         for (var sending : transfers.values()) {
-            if (nowNanos - sending.usedNanos > IDLE_MAX.toNanos()) close(sending);
+            if (hasEnded.test(sending)) close(sending);
         }
         transfers.values().removeIf(sending -> sending.closed);
     }

@@ -80,7 +80,7 @@ public final class StateMaintenance {
         var background = new BackgroundThread(platform.background(), loop, context);
         var urgent = new BackgroundThread(platform.urgent(), loop, context);
         this.source = new SnapshotSource(storage, loop, background, context, settings.maintenance(),
-                found -> divergence().suspectDamage(found));
+                settings.cluster(), found -> divergence().suspectDamage(found));
         this.backups = new Backups(background);
         this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
         this.slowReads = new SlowReads(state, background, context, loop);

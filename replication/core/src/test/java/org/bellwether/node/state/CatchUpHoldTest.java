@@ -21,22 +21,16 @@ final class CatchUpHoldTest {
 
     @Test
     void limitGrowsByTheSizeOfTheSnapshot() {
-        assertTrue(hold.advance(at(1_050), 0, false));
+        assertTrue(hold.advance(at(1_050), 0));
         assertEquals(50, hold.neededAfter());
-        assertFalse(hold.advance(at(1_051), 0, false));
-    }
-
-    @Test
-    void limitDoesNotGrowOnANearlyFullDisk() {
-        assertTrue(hold.advance(at(150), 0, true));
-        assertFalse(hold.advance(at(151), 0, true));
+        assertFalse(hold.advance(at(1_051), 0));
     }
 
     @Test
     void holdFollowsTheReceiverUntilItHasCaughtUp() {
         for (long applied = 100; applied <= 10_000; applied += 100)
-            assertTrue(hold.advance(at(applied), Math.max(0, applied - 850), false));
+            assertTrue(hold.advance(at(applied), Math.max(0, applied - 850)));
         assertEquals(9_100, hold.neededAfter());
-        assertFalse(hold.advance(at(10_100), 10_090, false));
+        assertFalse(hold.advance(at(10_100), 10_090));
     }
 }

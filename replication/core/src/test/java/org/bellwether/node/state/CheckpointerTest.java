@@ -22,6 +22,7 @@ import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.PartContext;
 import org.bellwether.node.log.LogWriter;
@@ -112,7 +113,7 @@ final class CheckpointerTest extends PartContext {
         var config = MaintenanceConfig.DEFAULT.withKeep(0, Duration.ZERO);
         var background = new BackgroundThread(Runnable::run, loop, this);
         var source = new SnapshotSource(tables, loop, background, this, config,
-                damage -> fail(new AssertionError(damage)));
+                ClusterConfig.DEFAULT, damage -> fail(new AssertionError(damage)));
         return new Checkpointer(tables, new LogWriter(log, diskTasks::add, loop, this::fail),
                 new TableFlusher(tables, background, loop, this), this, source, config, loop.nanos);
     }
