@@ -121,6 +121,18 @@ class WatchTest {
         assertTrue(holds(watch()));
     }
 
+    /// A snapshot does not show the keys that came and went before it.
+    @Test
+    void snapshotFailsAnEarlierWatchOfAnAbsentKey() {
+        write(new Command.Put(OTHER, OTHER));
+        var watch = watch();
+        write(new Command.Put(OTHER, KEY));
+        assertTrue(holds(watch));
+        leader.machine.tablesReplaced();
+        assertFalse(holds(watch));
+        assertTrue(holds(watch()));
+    }
+
     @Test
     void changeIsNoticedAtTheEndOfALargeDelete() {
         writeEach("a", 5_000, key -> new Command.Put(key, KEY));
