@@ -115,11 +115,13 @@ public final class Server implements AutoCloseable {
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
     private final WarningLog warningLog = new WarningLog(warning -> log.warn("{}", warning));
+    private final Consumer<? super Throwable> onHalt;
     private boolean closed;
 
     private Server(NodeFolder folder, ServerConfig config, NodeTls tls,
             Consumer<? super Throwable> onHalt) {
         this.folder = folder;
+        this.onHalt = onHalt;
         this.loops = EventLoops.open("node", 1);
         this.loop = loops.next();
         var random = new SplittableRandom();
@@ -140,7 +142,7 @@ public final class Server implements AutoCloseable {
                         RulesVersion.NEWEST,
                         config.limits(),
                         config.memory().commandBytes()), folder.storage()),
-                transport, why -> onHalt(why, onHalt), new WrongTablesFolder(config.dir()),
+                transport, this::halted, new WrongTablesFolder(config.dir()),
                 LegacyRules.ALL, ReplaceableParts.standard()));
         this.store = node.store();
         transport.renewOpenLinksIf(() -> folder.storage().metadata().version() >= RulesVersion.V7);
@@ -224,7 +226,7 @@ node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().coun
     /// accepts clients.
     ///
     /// @param onHalt called on the node's loop when the node had to stop, also during the start,
-    ///               unless the cause is in its folder
+    ///               unless the cause is in its folder; or by [#close], if it cannot sync the log
     /// @throws StartException if the node cannot start; nothing is left running
     public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt)
             throws StartException {
@@ -290,7 +292,7 @@ node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().coun
     }
 
     /// A removed node answers its pending requests before it stops.
-    private void onHalt(Throwable why, Consumer<? super Throwable> onHalt) {
+    private void halted(Throwable why) {
         if (why instanceof RemovedException || why instanceof DuplicateNodeException)
             recordReason(folder, why);
         boolean wasStarting = started.completeExceptionally(why);
@@ -541,6 +543,10 @@ node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().coun
         loop.execute(() -> node.saveBeforeStop(() -> saved.complete(null)));
         saved.completeOnTimeout(null, SAVE_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
         shutDown();
+        node.unsavedAfter().ifPresent(index -> onHalt.accept(new IOException(
+                "the data directory may lack the writes after entry " + index + ", because its disk"
+                        + " is full, has failed or does not answer. The node gets them from the"
+                        + " other nodes at its next start")));
     }
 
     private void handOver() {
@@ -570,7 +576,7 @@ node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().coun
         if (upload != null) upload.start(index -> {
             if (!ended.isDone()) throw new IOException("the node's disk does not answer");
             return folder.readClosedLog(index);
-        }).join();
+        }, node.unsavedAfter()).join();
         metrics.close();
         loops.close();
         security.close();

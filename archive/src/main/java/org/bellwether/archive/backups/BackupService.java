@@ -2,6 +2,7 @@ package org.bellwether.archive.backups;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -90,7 +91,7 @@ public final class BackupService implements AutoCloseable {
                 && (now == null || now.number(Field.SINCE) != before.number(Field.SINCE))) {
             var upload = new FinalUpload(before, log);
             endingAfterIndex = upload.afterIndex();
-            ending = upload.start(uploader);
+            ending = upload.start(uploader, OptionalLong.empty());
         }
         holdLog();
         if (uploader != null && !uploader.isNamedIn(now)) stopTasks();

@@ -3,6 +3,7 @@ package org.bellwether.archive.backups;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,13 +30,13 @@ public final class FinalUpload {
     private static final Logger log = LoggerFactory.getLogger(FinalUpload.class);
 
     private final BackupNote note;
-    private final ArchiveEnd end;
+    private final ArchiveEnd applied;
     private volatile boolean isUploaded;
 
     /// Called on the loop. The upload ends with the entry that the node has applied by now.
     FinalUpload(BackupNote note, CommittedLog entries) {
         this.note = note;
-        this.end = new ArchiveEnd(entries.lastIndex(),
+        this.applied = new ArchiveEnd(entries.lastIndex(),
                 Math.max(entries.lastMillis(), note.number(Field.LOG_TIME)));
     }
 
@@ -46,14 +47,19 @@ public final class FinalUpload {
 
     /// Begins the upload on a thread of its own.
     ///
+    /// @param unsavedAfter the last valid entry of a log that lacks applied ones; the upload ends there
     /// @return completes normally within [#TIME_MAX]
-    public CompletableFuture<Void> start(EntrySource entries) {
+    public CompletableFuture<Void> start(EntrySource entries, OptionalLong unsavedAfter) {
+        long last = unsavedAfter.orElse(applied.index());
+        var end = last < applied.index()
+                ? new ArchiveEnd(last, note.number(Field.LOG_TIME))
+                : applied;
         var done = new CompletableFuture<Void>();
         var thread = Thread.ofPlatform().name("backups-final").daemon()
-                .start(() -> run(entries, done));
+                .start(() -> run(entries, end, done));
         return done.orTimeout(TIME_MAX.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failed -> {
             boolean isLate = failed instanceof TimeoutException;
-            report(isLate
+            report(end, isLate
                     ? "it timed out after " + TIME_MAX.toSeconds() + " s"
                     : failed.getMessage());
             if (isLate) thread.interrupt();
@@ -61,10 +67,10 @@ public final class FinalUpload {
         });
     }
 
-    private void run(EntrySource entries, CompletableFuture<Void> done) {
+    private void run(EntrySource entries, ArchiveEnd end, CompletableFuture<Void> done) {
         for (int attempt = 1; !done.isDone(); attempt++) {
             try {
-                upload(entries);
+                upload(entries, end);
                 done.complete(null);
             } catch (IOException | RuntimeException | LinkageError failed) {
                 if (attempt == ATTEMPTS) done.completeExceptionally(failed);
@@ -72,7 +78,7 @@ public final class FinalUpload {
         }
     }
 
-    private void upload(EntrySource entries) throws IOException {
+    private void upload(EntrySource entries, ArchiveEnd end) throws IOException {
         ForkCheck.requireNoFork(note);
         if (note.number(Field.FULL_INDEX) == 0)
             throw new IOException(BackupHealth.STARTING.warning());
@@ -87,15 +93,17 @@ public final class FinalUpload {
                 var part = new LogPart(uploaded + 1, end.index(), end.millis(), 0);
                 archive.add(part, sink -> entries.copy(part, sink));
             }
+            if (Math.max(uploaded, end.index()) < applied.index())
+                throw new IOException("this node's log is synced only up to entry " + end.index());
             isUploaded = true;
             // It lists all objects, so it must not use up the time for the upload.
-            var broken = new ChainCheck().findBreak(archive, note, end.index());
+            var broken = new ChainCheck().findBreak(archive, note, applied.index());
             if (broken != null) throw new IOException(broken);
-            log.info("the last writes are uploaded, up to entry {}", end.index());
+            log.info("the last writes are uploaded, up to entry {}", applied.index());
         }
     }
 
-    private void report(@Nullable String why) {
+    private void report(ArchiveEnd end, @Nullable String why) {
         if (isUploaded) {
             log.warn(
                     "the backups in {} may not be restorable, because their final check failed: {}."
@@ -106,7 +114,8 @@ public final class FinalUpload {
         long until = Math.max(note.number(Field.LOG_TIME), note.number(Field.SINCE));
         log.warn(
                 "the backups in {} may lack the writes since {}, because the final upload failed: {}."
-                        + " The data directory has them, and `bell backup` saves them to a file",
-                note.schedule().to(), Instant.ofEpochMilli(until), why);
+                        + " {} has them, and `bell backup` saves them to a file",
+                note.schedule().to(), Instant.ofEpochMilli(until), why,
+                end.equals(applied) ? "The data directory" : "Another node");
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -91,13 +92,30 @@ class BackupServiceTest {
         service.close();
         put("last");
 
+        runFinalUpload(OptionalLong.empty());
+
+        assertRestored("first", "last");
+    }
+
+    @Test
+    void finalUploadEndsWhereTheLogIsSynced() throws IOException {
+        scheduleAndSync();
+        service.close();
+        put("saved");
+        long synced = onLoop(() -> store.committedLog().lastIndex());
+        put("unsaved");
+
+        runFinalUpload(OptionalLong.of(synced));
+
+        assertEquals(Set.of("unsaved"), missingOf("first", "saved", "unsaved"));
+    }
+
+    private void runFinalUpload(OptionalLong unsavedAfter) {
         onLoop(() -> Objects.requireNonNull(service.finalUpload())).start(index -> {
             var entries = new CompletableFuture<List<Entry>>();
             loop.execute(() -> store.committedLog().read(index, entries::complete));
             return entries.join();
-        }).join();
-
-        assertRestored("first", "last");
+        }, unsavedAfter).join();
     }
 
     @Test
@@ -224,13 +242,17 @@ class BackupServiceTest {
 
     /// Checks that each key is in the newest backup, or is written by an entry after it.
     private void assertRestored(String... keys) throws IOException {
+        assertEquals(Set.of(), missingOf(keys), "keys that the archive lacks");
+    }
+
+    private Set<String> missingOf(String... keys) throws IOException {
         var missing = new TreeSet<>(List.of(keys));
         try (var point = RestorePoint.find(
                 new RestorePoint.Wish(new ArchiveLocation.Folder(location), null, null, null))) {
             point.readRows((key, _) -> missing.remove(key.toUtf8()));
             point.readEntries(_ -> 0, entry -> missing.removeAll(keysPutBy(entry)));
         }
-        assertEquals(Set.of(), missing, "keys that the archive lacks");
+        return missing;
     }
 
     private static List<String> keysPutBy(Entry entry) {

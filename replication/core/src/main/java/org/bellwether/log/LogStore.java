@@ -48,7 +48,7 @@ public interface LogStore extends AutoCloseable {
     /// Stores beside the log how far it is synced, so that the next start detects the loss of
     /// synced entries at its end and refuses the log. Without this, only later entries can prove
     /// that earlier ones are missing. It costs more than a sync, so call it when no caller waits
-    /// for the disk. If nothing has changed, it writes nothing.
+    /// for the disk. It also stores the commit index. If nothing has changed, it writes nothing.
     void recordSynced() throws IOException;
 
     /// Removes entries from the beginning of the log. The entries up to `through` must be

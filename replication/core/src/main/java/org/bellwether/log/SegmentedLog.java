@@ -489,7 +489,10 @@ public final class SegmentedLog implements LogStore {
     public void recordSynced() throws IOException {
         requireUsable();
         failingForGood(() -> {
-            recordSyncedOffset();
+            if (ballots().slot().commitIndex() < Math.min(commitIndex, synced.last.index()))
+                recordState();
+            else
+                recordSyncedOffset();
             return syncedOffset;
         });
     }

@@ -1,6 +1,7 @@
 package org.bellwether.node;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -35,6 +36,7 @@ public final class Node {
     private final NodeParts parts;
     private final NodeWiring wiring;
     private State state = new New();
+    private volatile OptionalLong unsavedAfter = OptionalLong.empty();
 
     /// ```
     /// New      → Starting  start() opens the log
@@ -137,7 +139,7 @@ public final class Node {
             done.run();
     }
 
-    /// Answers all waiting callers, and closes the transport, the storage and the log.
+    /// Answers all waiting callers, syncs the log, and closes the transport, the storage and the log.
     ///
     /// @param closed is called on the loop at the end
     public void close(Runnable closed) {
@@ -146,6 +148,7 @@ public final class Node {
             return;
         }
         try {
+            if (state instanceof Running) saveLog(raft());
             stop("the node is closing");
         } finally {
             // Running background tasks may still use the loop and the log.
@@ -153,6 +156,18 @@ public final class Node {
             platform.urgent().execute(() -> platform.background()
                     .execute(() -> wiring.loop.execute(() -> wiring.logWriter.close(closed))));
         }
+    }
+
+    private void saveLog(Raft raft) {
+        if (raft.syncedIndex() < parts.state().storage().appliedIndex())
+            unsavedAfter = OptionalLong.of(raft.appliedAndSyncedIndex());
+        wiring.logWriter.saveAndStop(raft.commitIndex(), () -> unsavedAfter = OptionalLong.empty());
+    }
+
+    /// After [#close], returns the index after which the log may lack applied entries, or still have
+    /// those that they have replaced. Empty once all are synced. Any thread may call it.
+    public OptionalLong unsavedAfter() {
+        return unsavedAfter;
     }
 
     private void stop(String why) {

@@ -113,6 +113,40 @@ class StalledLogTest {
     }
 
     @Test
+    void cleanStopSavesTheAppliedEntriesAsCommitted() throws Exception {
+        var replica = cluster.replica();
+        stall = replica.holdDisk();
+        var written = closeAfterWrites(replica);
+        assertTrue(replica.node.unsavedAfter().isEmpty());
+
+        cluster.beforeStart = node -> node.transport.isolated = true;
+        assertEquals(written, cluster.start(replica.self).view().revision());
+    }
+
+    @Test
+    void cleanStopReportsTheEntriesThatItCannotSave() throws Exception {
+        var replica = cluster.replica();
+        long synced = replica.lastIndex();
+        stall = replica.holdDisk();
+        replica.diskThread.execute(() -> replica.disk.syncFails = true);
+        closeAfterWrites(replica);
+        assertEquals(synced, replica.node.unsavedAfter().orElseThrow());
+    }
+
+    /// Ends the stall once the node has begun to close, and returns the revision of the last write.
+    private Revision closeAfterWrites(RunningNode at) throws Exception {
+        writeAndRead(at);
+        var written = writeAndRead(at);
+        var closed = new CompletableFuture<Void>();
+        at.loop.execute(() -> at.node.close(() -> closed.complete(null)));
+        assertTrue(ask(at, Node::unsavedAfter).isPresent());
+        stall.countDown();
+        closed.join();
+        at.stop();
+        return written;
+    }
+
+    @Test
     void newRulesWaitForTheSync() throws Exception {
         int next = RulesVersion.NEWEST + 1;
         cluster.machineVersion = next;

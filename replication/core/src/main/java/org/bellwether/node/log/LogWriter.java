@@ -60,6 +60,8 @@ public final class LogWriter {
     private long busySinceNanos;
     private long batchBytes;
     private long hangCheckNanos;
+    /// The batch that is being written or is blocked.
+    private @Nullable Batch unsyncedBatch;
     /// The batch that waits for disk space.
     private @Nullable Batch blockedBatch;
     private LogSpace space = LogSpace.UNKNOWN;
@@ -165,6 +167,7 @@ public final class LogWriter {
 
     private void write(Batch batch) {
         busy = true;
+        unsyncedBatch = batch;
         busySinceNanos = loop.nanoTime();
         batchBytes = 0;
         for (var group : batch.groups)
@@ -209,6 +212,7 @@ public final class LogWriter {
         // Still busy during this call: new messages must not overtake those that wait.
         owner().synced(synced, promises);
         busy = false;
+        unsyncedBatch = null;
         hasUnnotedSync = true;
         if (!stopped && (!nextGroups.isEmpty() || !nextPromises.isEmpty())) writeNextBatch();
     }
@@ -372,7 +376,29 @@ public final class LogWriter {
         return busy && nowNanos - busySinceNanos >= time.toNanos();
     }
 
-    /// Accepts no more work. The disk thread finishes what it has.
+    /// Accepts no more work, but writes and syncs the waiting groups, because the node may have
+    /// applied their entries (ADR 34). Their promises are dropped.
+    ///
+    /// @param commitIndex is recorded, because an offline backup ends there
+    /// @param saved       called on the disk thread, unless the disk is full or fails
+    public void saveAndStop(long commitIndex, Runnable saved) {
+        stop();
+        var earlier = unsyncedBatch;
+        nextGroups.add(new Persist(null, 0, List.of(), commitIndex));
+        var last = new Batch(List.copyOf(nextGroups), List.of(), submittedBytes);
+        onDisk(() -> {
+            if (earlier != null) {
+                earlier.write(log);
+                if (!earlier.finished) return;
+            }
+            last.write(log);
+            if (last.sync(log) == null) return;
+            log.recordSynced();
+            saved.run();
+        });
+    }
+
+    /// Accepts no more work, and drops the waiting groups. The disk thread finishes what it has.
     public void stop() {
         stopped = true;
     }

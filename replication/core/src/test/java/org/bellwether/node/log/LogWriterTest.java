@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The disk performs all operations in the order in which they were submitted.
 class LogWriterTest implements LogWriter.Owner {
@@ -263,6 +266,34 @@ class LogWriterTest implements LogWriter.Owner {
         assertEquals(List.of(200L, 202L),
                 synced.stream().map(each -> each.last().index()).toList());
         assertTrue(writer.hasRoomFor(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stopSavesABlockedBatchAndLaterGroupsIfThereIsSpace(boolean hasSpace) throws IOException {
+        fillDisk();
+        writer.submit(entries(201, 202), List.of());
+        runDiskTasks();
+        disk.full = !hasSpace;
+        var saved = new AtomicBoolean();
+        writer.saveAndStop(201, () -> saved.set(true));
+        runDiskTasks();
+        assertEquals(hasSpace, saved.get());
+        try (var reopened = new SegmentedLog(files, CONFIG, IDENTITY)) {
+            assertEquals(hasSpace ? 201 : 1, reopened.open().commitIndex());
+        }
+    }
+
+    /// The process may exit before it closes the log, which waits for background tasks.
+    @Test
+    void stopRecordsTheCommitIndexOfAnIdleLog() throws IOException {
+        appendOneByOne(2, 3);
+        log.recordSynced();
+        writer.saveAndStop(3, () -> {});
+        runDiskTasks();
+        try (var reopened = new SegmentedLog(files, CONFIG, IDENTITY)) {
+            assertEquals(3, reopened.open().commitIndex());
+        }
     }
 
     @Test
