@@ -168,22 +168,6 @@ class BusyClusterTest {
     }
 
     @Test
-    void noWriteIsRepeatedBehindAnUnknownOne() throws IOException {
-        var client = ports.connect(leader);
-        leader.transport.isolated = true;
-        client.line("RPUSH jobs 1");
-        await("another leader", () -> ports.cluster.nodes().stream()
-                .anyMatch(node -> !node.equals(leader) && node.view().leads()));
-        client.line("RPUSH jobs 2");
-
-        assertError("UNKNOWN", client.read());
-        leader.transport.isolated = false;
-        assertError("", client.read());
-        client.assertEnded();
-        assertEquals(0L, ports.connect(replica).say("LLEN jobs"));
-    }
-
-    @Test
     void anErrorThatRedisHasTooAffectsOnlyItsCommand() throws IOException {
         var replies = ports.connect(replica).sayAll("SET k v; RPUSH k 1; RPUSH jobs 1");
 

@@ -91,21 +91,19 @@ class PipelineTest {
             var waited = "-CLUSTERDOWN none was found; nothing happened";
             var not = "-CLUSTERDOWN there is no leader, and an earlier request of this"
                     + " connection has waited for one; nothing happened";
-            client.raw("SET a 1,GET a,MGET a b,PING,MULTI,INCR a,EXEC,KEYS *,CLIENT READS LOCAL,"
-                    .replace(",", "\r\n"));
-            for (var reply : List.of(waited, not, not, "+PONG", "+OK", "+QUEUED", not, not, "+OK"))
-                assertEquals(reply, client.read());
+            client.lines("KEYS *; GET a; MGET a b; PING; KEYS *; MULTI; INCR a; EXEC");
+            assertEquals(List.of(waited, not, not, "+PONG", not, "+OK", "+QUEUED", not),
+                    client.read(8));
             // A new request waits again.
             assertEquals(waited, client.say("SET a 1"));
-            // From here it can be read.
-            client.raw("SET a 1\r\nGET a\r\n");
-            assertEquals(waited, client.read());
-            assertEquals(waited, client.read());
+            // A local read needs no leader.
+            assertEquals(List.of(waited, "+OK", waited),
+                    client.sayAll("GET a; CLIENT READS LOCAL; GET a"));
             node.store(it -> it.leaderServes = true);
-            client.raw("SET a 1\r\nSET b 1\r\nCLIENT READS DEFAULT\r\nGET a\r\n");
-            for (var reply : List.of(waited, waited, "+OK", waited))
-                assertEquals(reply, client.read());
-            assertEquals(List.of("Put", "Put", "Put", "Local", "Put", "Put", "Linearizable"),
+            assertEquals(List.of("+OK", waited, waited),
+                    client.sayAll("CLIENT READS DEFAULT; GET a; SET a 1"));
+            assertEquals(
+                    List.of("Linearizable", "Put", "Linearizable", "Local", "Linearizable", "Put"),
                     node.store(it -> List.copyOf(it.asked)));
         }
     }
@@ -120,7 +118,7 @@ class PipelineTest {
                 it.outcome = new Outcome.Overloaded(Busy.NO_LEADER, "none was found");
                 return true;
             });
-            client.raw("SET a 1\r\nGET a\r\nSET b 1\r\nGET b\r\n");
+            client.lines("KEYS *; GET a; SET b 1; GET b");
             FakeNode.await("a held request", () -> node.held() > 0);
             // There is a leader when the second request starts, ...
             node.store(it -> {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What the mixed pipeline of one connection puts into the log, and how it passes the hard cases.
+/// The entries that a mixed pipeline puts into the log, and its hard cases.
 @Timeout(120)
 class SharedCommitsTest {
     private static final String BIG = "b".repeat(10_000);

@@ -9,7 +9,7 @@ import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
 /// Measures for how long this node has seen no progress of a quorum. That times the requests of
-/// [patient callers][PatientCaller], so load alone makes none of them fail (ADR 35).
+/// [patient callers][PatientCaller], so load alone makes none of them fail (ADR 4).
 ///
 /// To apply an entry is progress. So is a leader that a majority confirms, because a script or a
 /// large entry can take longer than a timeout. That does not hold while entries wait for a disk

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// request may publish through the log, it must take that way too, or it would be overtaken.
 ///
 /// A write that fails because of the cluster [halts][#onWriteAnswered] the pipeline, so what takes
-/// effect is a prefix of it (ADR 35). Waiting requests fail here. The store asks [#isHalted] before
+/// effect is a prefix of it (ADR 4). Waiting requests fail here. The store asks [#isHalted] before
 /// it forwards, executes or repeats a write. The leader drops what has left already, by the
 /// [#pipelineId].
 ///
@@ -126,6 +126,9 @@ public class RequestOrder {
     public boolean isIdle() {
         return running == 0;
     }
+
+    /// Whether requests wait, or may come back from a sequence.
+    public boolean hasRequestsToStart() { return !waiting.isEmpty() || awaitsSequence(); }
 
     /// Whether a sequence is on its way.
     public boolean awaitsSequence() {

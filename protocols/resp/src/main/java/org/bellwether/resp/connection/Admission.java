@@ -2,7 +2,7 @@ package org.bellwether.resp.connection;
 
 import java.time.Duration;
 
-/// Decides how much work the Redis clients of one port have in the store (ADR 35).
+/// Decides how much work the Redis clients of one port have in the store (ADR 4).
 ///
 /// The store serves requests in their order, so a client waits for all that was admitted before.
 /// The connections that have running requests therefore divide a short window of expected execution

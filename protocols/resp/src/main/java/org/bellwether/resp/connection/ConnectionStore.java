@@ -179,6 +179,12 @@ final class ConnectionStore implements RequestOrder.Host {
 
     boolean hasInputEnded() { return writes.hasInputEnded(); }
 
+    /// If the client has left, the first reply resets its connection, which drops the commands that
+    /// the store does not have yet. Before a pop, that is wanted.
+    boolean delaysReplies() {
+        return hasInputEnded() && lastPop == null && order.hasRequestsToStart();
+    }
+
     /// See [PatientCaller#isCancelled]. As in Redis, a client may send a write and leave.
     boolean dropsWrites(boolean isRepeat) {
         return order.isHalted() || (hasInputEnded() && (isRepeat || wouldLoseJob()));

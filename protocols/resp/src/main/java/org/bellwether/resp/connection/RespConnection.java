@@ -440,7 +440,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private void send() {
         var ctx = context();
         holdsReplies = session().subscriptions().awaitsConfirmation() && !isStopping;
-        if (holdsReplies) return;
+        if (holdsReplies || (store.delaysReplies() && !isClogged() && !isStopping)) return;
         sender().send(ending && pending.isEmpty());
         memory.onRepliesWritten();
         // An ending connection discards what it reads, so that a client that still sends can read the replies.

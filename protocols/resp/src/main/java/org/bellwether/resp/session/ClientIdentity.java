@@ -3,7 +3,7 @@ package org.bellwether.resp.session;
 import java.util.Set;
 import org.bellwether.resp.config.RespConfig;
 
-/// What a client says about itself, and what its commands show.
+/// The names that a client gives itself, and the role that its commands show.
 public final class ClientIdentity {
     private static final Set<String> GREETINGS = Set.of("auth", "hello");
     private static final Set<String> OF_SENTINEL = Set.of("ping", "info", "role", "subscribe",
