@@ -40,6 +40,11 @@ public interface PatientCaller extends Consumer<Outcome> {
         return caller instanceof PatientCaller patient ? patient.patienceNanos() : 0;
     }
 
+    /// Returns a caller for one step of another caller's request, with the same patience.
+    static PatientCaller like(Consumer<? super Outcome> caller, Consumer<? super Outcome> reply) {
+        return of(patienceOf(caller), reply);
+    }
+
     /// Returns a caller that passes its outcome on.
     static PatientCaller of(long patienceNanos, Consumer<? super Outcome> reply) {
         return new PatientCaller() {

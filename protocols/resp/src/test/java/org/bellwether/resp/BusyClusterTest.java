@@ -179,12 +179,12 @@ class BusyClusterTest {
     void aPopThatHasWaitedTakesNothingIfItsClientHasGone() throws IOException {
         admin.say("RPUSH jobs 1");
         var script = occupyLeader();
-        var worker = ports.connect(leader).line("LPOP jobs");
-        awaitClient("cmd=lpop ");
-        worker.close();
+        for (var node : ports.leaderAndReplica())
+            ports.connect(node).lines("INCR done; LPOP jobs").close();
 
         assertError("ERR", script.read());
         assertEquals("1", admin.say("LPOP jobs"));
+        assertEquals("2", admin.say("GET done"));
     }
 
     @Test

@@ -280,8 +280,8 @@ class ScriptsTest extends FakeNodeFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 200, false", "30, 3, false", "5000, 1, false", "0, 200, true", "30, 3, true"})
-    void pipelineHasATenthOfASecondOfScriptsInTheStore(int scriptMillis, int atOnce,
+    @CsvSource({"0, 200, false", "15, 3, false", "5000, 1, false", "0, 200, true", "15, 3, true"})
+    void pipelineHasFiftyMillisecondsOfScriptsInTheStore(int scriptMillis, int atOnce,
             boolean isQueued)
             throws Exception {
         node.store(store -> {

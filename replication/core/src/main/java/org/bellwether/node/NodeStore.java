@@ -25,6 +25,7 @@ import org.bellwether.api.Messages;
 import org.bellwether.api.NodeLinks;
 import org.bellwether.api.NodeView;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
@@ -279,12 +280,13 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void list(Bytes prefix, Consistency consistency, Duration timeout,
             Consumer<? super Listing> opened, Consumer<? super Outcome> refused) {
-        awaitCaughtUp(consistency, timeout, outcome -> {
-            if (outcome instanceof Outcome.Applied)
-                maintenance.list(prefix, timeout, opened, refused);
-            else
-                refused.accept(outcome);
-        });
+        awaitCaughtUp(consistency, timeout,
+                PatientCaller.like(refused, outcome -> {
+                    if (outcome instanceof Outcome.Applied)
+                        maintenance.list(prefix, timeout, opened, refused);
+                    else
+                        refused.accept(outcome);
+                }));
     }
 
     @Override

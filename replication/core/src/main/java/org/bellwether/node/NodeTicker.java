@@ -122,7 +122,7 @@ final class NodeTicker {
         wiring.writes.onHeartbeat(raft);
         wiring.largeValues.onHeartbeat(check);
         wiring.terms.onHeartbeat(raft, now);
-        wiring.maintenance.onHeartbeat(raft, check);
+        wiring.maintenance.onHeartbeat(raft, now);
         wiring.cluster.onHeartbeat(raft, now);
         wiring.redelivery.onHeartbeat();
         wiring.preference.onHeartbeat(raft);

@@ -74,6 +74,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.RequestDropped _ -> failures.noteFailure();
                 case PeerMessage.LeaderStrained _ -> driver.strain().warnedBy(from);
                 case PeerMessage.Heaps known -> heaps.received(driver.raft(), from, known);
+                case PeerMessage.Withdrawal withdrawal -> writes.received(from, withdrawal);
                 case PeerMessage.ExecutionTimes times -> writes.received(from, times);
                 // Only earlier releases need it.
                 case PeerMessage.LeaderBusy _ -> {

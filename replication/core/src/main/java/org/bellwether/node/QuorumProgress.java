@@ -59,7 +59,8 @@ final class QuorumProgress {
         appliedIndex = applied;
         blockedWrite = blocked;
         freshAsOfNanos = freshAsOf;
-        if (progresses && raft.leads() && node.writes.isWaiting())
+        if (progresses && raft.leads()
+                && (node.writes.isWaiting() || hasWork || node.context.awaitsReplies()))
             tellOlderNodes(raft, elapsedNanos);
     }
 

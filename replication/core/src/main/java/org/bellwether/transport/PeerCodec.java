@@ -72,6 +72,7 @@ public final class PeerCodec {
     static final int PING = 66;
     static final int PONG = 67;
     static final int EXECUTION_TIMES = 68;
+    static final int WITHDRAWAL = 69;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -122,6 +123,11 @@ public final class PeerCodec {
                 yield finish(out, MessageFields.payloads(inner));
             }
             case PeerMessage.Forward forward -> encodeForward(forward);
+            case PeerMessage.Withdrawal(long id, var indexes) -> {
+                var out = begin(64).u8(WITHDRAWAL).i64(id).i32(indexes.size());
+                indexes.forEach(out::i32);
+                yield finish(out, List.of());
+            }
             case PeerMessage.ExecutionTimes(long id, var times) -> {
                 var out = begin(64 + EXECUTION_TIME_BYTES * times.size());
                 out.u8(EXECUTION_TIMES).i64(id).i32(times.size());
@@ -350,6 +356,8 @@ public final class PeerCodec {
                             ? List.of()
                             : in.list(CALLER_BYTES, "callers",
                                     () -> new PeerMessage.Forward.Caller(in.bool(), in.i64())));
+            case WITHDRAWAL ->
+                new PeerMessage.Withdrawal(in.i64(), in.list(Integer.BYTES, "indexes", in::i32));
             case EXECUTION_TIMES ->
                 new PeerMessage.ExecutionTimes(in.i64(), in.list(EXECUTION_TIME_BYTES, "times",
                         () -> new PeerMessage.ExecutionTime(in.i32(), in.u16(), in.i32())));

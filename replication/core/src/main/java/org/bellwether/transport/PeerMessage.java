@@ -68,6 +68,10 @@ public sealed interface PeerMessage {
     /// @param index position of the command in the forward
     record Answer(int index, Outcome outcome) {}
 
+    /// Asks the leader to drop these writes of a [Forward], unless it has begun to execute them. Sent
+    /// only under version 8 of the rules.
+    record Withdrawal(long id, List<Integer> indexes) implements PeerMessage {}
+
     /// The time that the leader has spent on writes of a [Forward] that names its callers. It leaves
     /// with their entry, because a receipt can answer a caller before the reply does.
     record ExecutionTimes(long id, List<ExecutionTime> times) implements PeerMessage {}

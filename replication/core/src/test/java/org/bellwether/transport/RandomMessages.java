@@ -114,6 +114,7 @@ final class RandomMessages {
         all.add(new PeerMessage.ExecutionTimes(random.nextLong(),
                 List.of(new PeerMessage.ExecutionTime(random.nextInt(9), random.nextInt(1_024),
                         random.nextInt(60_000)))));
+        all.add(new PeerMessage.Withdrawal(random.nextLong(), List.of(random.nextInt(9))));
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.Stopping());
         all.add(new PeerMessage.LinkRenewed());

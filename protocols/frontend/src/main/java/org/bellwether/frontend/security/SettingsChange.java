@@ -9,6 +9,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
@@ -115,12 +116,14 @@ public final class SettingsChange {
         done.accept(new Outcome.Refused(why));
     }
 
+    /// A patient caller has its full timeout for each step.
     private Duration timeLeft() {
-        return Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
+        return Duration.ofNanos(
+                Math.max(1 + PatientCaller.patienceOf(done), deadlineNanos - System.nanoTime()));
     }
 
     /// Waits until this node has applied what the leader has committed.
     private void catchUp(Consumer<Outcome> then) {
-        store.awaitCaughtUp(Consistency.LINEARIZABLE, timeLeft(), then);
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, timeLeft(), PatientCaller.like(done, then));
     }
 }

@@ -18,6 +18,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.NodeView;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
@@ -125,12 +126,12 @@ public final class UserStore implements KeyValueStore {
 
     /// Changes settings of the cluster. The front end has checked that the client may.
     public void configure(SettingsEdit edit, Duration timeout, Consumer<? super Outcome> reply) {
-        store.write(edit, timeout, outcome -> {
+        store.write(edit, timeout, PatientCaller.like(reply, outcome -> {
             edit.values().forEach(
                     (setting, value) -> recordChange("setting", setting.word() + " " + value,
                             outcome));
             reply.accept(outcome);
-        });
+        }));
     }
 
     /// Notes in the audit log a change that the front end has made for this client.

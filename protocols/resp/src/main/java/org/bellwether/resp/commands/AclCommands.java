@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.bellwether.api.Outcome;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.AclText;
@@ -30,7 +29,6 @@ import org.bellwether.frontend.security.User;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
@@ -304,9 +302,7 @@ final class AclCommands {
     private static void change(RespRequest request, UnaryOperator<SecuritySettings> change,
             RespRequest.Reply success) {
         SettingsChange.make(request.session().auth().store(), RespRequest.TIMEOUT, change,
-                outcome -> request.answer(outcome instanceof Outcome.Applied
-                        ? success
-                        : out -> out.error(OutcomeErrors.of(outcome))));
+                request.caller(outcome -> request.answerChange(outcome, success)));
     }
 
     private static void setUser(RespRequest request) {

@@ -27,7 +27,6 @@ import org.bellwether.frontend.connections.KeepAlive;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.RespNode;
 import org.bellwether.resp.connection.RespPortState;
@@ -155,7 +154,7 @@ final class ConfigCommand {
         }
         store(request.session(), edit, outcome -> {
             if (!(outcome instanceof Outcome.Applied(var _, var _))) {
-                request.answer(out -> out.error(OutcomeErrors.of(outcome)));
+                request.answerChange(outcome, ReplyWriter::ok);
                 return;
             }
             node.dropLocal(edit, () -> request.answer(ReplyWriter::ok));
@@ -175,7 +174,7 @@ final class ConfigCommand {
     }
 
     private static void store(Session session, SettingsEdit edit, Consumer<Outcome> done) {
-        session.auth().store().configure(edit, RespRequest.TIMEOUT, done);
+        session.auth().store().configure(edit, RespRequest.TIMEOUT, RespRequest.patient(done));
     }
 
     /// Only the leader evicts, keeps pops and checks the writes of scripts, by its log.

@@ -54,12 +54,13 @@ final class ImportCommands {
 
     private static void state(RespRequest request) {
         var store = request.session().server().store();
-        store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, outcome -> {
-            var note = store.settings().note(Settings.IMPORT);
-            request.answer(outcome instanceof Outcome.Applied
-                    ? out -> out.bulkString(Bytes.utf8(note))
-                    : out -> out.error(OutcomeErrors.of(outcome)));
-        });
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT,
+                request.caller(outcome -> {
+                    var note = store.settings().note(Settings.IMPORT);
+                    request.answer(outcome instanceof Outcome.Applied
+                            ? out -> out.bulkString(Bytes.utf8(note))
+                            : out -> out.error(OutcomeErrors.of(outcome)));
+                }));
     }
 
     /// `IMPORT APPLY expected new [database count word…]…`

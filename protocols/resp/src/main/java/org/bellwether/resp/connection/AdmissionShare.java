@@ -48,24 +48,33 @@ public final class AdmissionShare {
     }
 
     private long costOf(RespRequest request) {
-        if (isScript(request)) return Admission.REQUEST_NANOS + nanosOfScript(request);
-        long scriptNanos = 0;
-        if (request.isExec()) {
-            for (var queued : request.session().multi().queued())
-                if (isScript(queued)) scriptNanos += nanosOfScript(queued);
-        }
-        return Admission.REQUEST_NANOS + Math.max(scriptNanos, nanosOfCommand(request));
+        return Admission.REQUEST_NANOS
+                + (request.isExec() ? nanosOfTransaction(request) : nanosOf(request));
     }
 
-    private long nanosOfCommand(RespRequest request) {
-        int hash = request.name().hashCode();
-        long nanos = estimates.nanosOf(hash);
-        if (nanos == CostEstimates.UNKNOWN) nanos = admission.estimates.nanosOf(hash);
-        if (nanos != CostEstimates.UNKNOWN) return nanos;
+    /// The other commands of a transaction report no times of their own.
+    private long nanosOfTransaction(RespRequest exec) {
+        long measured = measuredNanos(exec);
+        long ofParts = 0;
+        for (var queued : exec.session().multi().queued())
+            if (isScript(queued) || measured == CostEstimates.UNKNOWN) ofParts += nanosOf(queued);
+        return Math.max(measured, ofParts);
+    }
+
+    private long nanosOf(RespRequest request) {
+        if (isScript(request)) return nanosOfScript(request);
+        long measured = measuredNanos(request);
+        if (measured != CostEstimates.UNKNOWN) return measured;
         var command = request.command();
         return command == null || command.is(CommandFlag.FAST) || command.name().equals("set")
                 ? 0
                 : NEW_COMMAND_NANOS;
+    }
+
+    private long measuredNanos(RespRequest request) {
+        int hash = request.name().hashCode();
+        long nanos = estimates.nanosOf(hash);
+        return nanos == CostEstimates.UNKNOWN ? admission.estimates.nanosOf(hash) : nanos;
     }
 
     private static boolean isScript(RespRequest request) {

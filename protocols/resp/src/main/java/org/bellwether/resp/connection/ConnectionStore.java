@@ -42,6 +42,7 @@ final class ConnectionStore implements RequestOrder.Host {
     private long sequenceMillis;
     /// The latest request that may take a job, until its reply is written.
     private @Nullable RespRequest lastPop;
+    private boolean isWorker;
     private long repliedNanos = System.nanoTime();
 
     ConnectionStore(RespPortState server, RespConnection connection, ClientWrites writes,
@@ -124,7 +125,7 @@ final class ConnectionStore implements RequestOrder.Host {
             public long pipelineId() { return order.pipelineId(); }
 
             @Override
-            public boolean isCancelled(boolean isRepeat) { return dropsWrites(isRepeat); }
+            public boolean isCancelled(boolean isRepeat) { return drops(lastPop, isRepeat); }
 
             @Override
             public void onExecuted(int step, long nanos) { done.onExecuted(step, nanos); }
@@ -172,29 +173,30 @@ final class ConnectionStore implements RequestOrder.Host {
 
     // A client that leaves.
 
-    void onWrite(RespRequest request) {
-        if (QueueRole.of(request.name()).isPop() || connection.pops().isPoppingScript(request))
-            lastPop = request;
-    }
+    void onArrived(RespRequest request) { isWorker = isWorker || isPop(request); }
 
-    boolean hasInputEnded() { return writes.hasInputEnded(); }
+    void onWrite(RespRequest request) { if (isPop(request)) lastPop = request; }
+
+    private boolean isPop(RespRequest request) {
+        return QueueRole.of(request.name()).isPop() || connection.pops().isPoppingScript(request);
+    }
 
     /// If the client has left, the first reply resets its connection, which drops the commands that
     /// the store does not have yet. Before a pop, that is wanted.
-    boolean delaysReplies() {
-        return hasInputEnded() && lastPop == null && order.hasRequestsToStart();
+    boolean delaysReplies(boolean hasUnstarted) {
+        return writes.hasInputEnded() && !isWorker
+                && (hasUnstarted || order.hasRequestsToStart());
     }
 
     /// See [PatientCaller#isCancelled]. As in Redis, a client may send a write and leave.
-    boolean dropsWrites(boolean isRepeat) {
-        return order.isHalted() || (hasInputEnded() && (isRepeat || wouldLoseJob()));
+    boolean drops(@Nullable RespRequest request, boolean isRepeat) {
+        return order.isHalted() || (writes.hasInputEnded() && (isRepeat || wouldLoseJob(request)));
     }
 
     /// A client that has closed only its sending side looks like one that has died, until a reply
     /// makes the latter reset the connection.
-    private boolean wouldLoseJob() {
-        var pop = lastPop;
-        if (pop == null || pop.isAnswered()) return false;
+    private boolean wouldLoseJob(@Nullable RespRequest pop) {
+        if (pop == null || pop.isAnswered() || !isPop(pop)) return false;
         long seenNanos = Math.max(pop.arrivedNanos(), repliedNanos);
         long waitedNanos = System.nanoTime() - seenNanos;
         return waitedNanos > (writes.hasGivenUp(seenNanos)

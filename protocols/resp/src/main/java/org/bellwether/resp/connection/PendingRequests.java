@@ -29,6 +29,7 @@ final class PendingRequests {
     private final Deque<RespRequest> started = new ArrayDeque<>();
     private long startedBytes;
     private boolean isFirstAlone;
+    private boolean isLastChance;
     private long readsStarted;
     private long readsAnswered;
 
@@ -97,10 +98,8 @@ final class PendingRequests {
                 || (hasWaiting() && lacksPermit(waiting.getFirst()));
     }
 
-    /// As in Redis, a client may send commands and leave. Its connection then closes at the first
-    /// reply, so the commands cannot wait for that.
     private boolean lacksPermit(RespRequest next) {
-        return !next.joinsTransaction() && !share.hasPermitFor(next) && !store.hasInputEnded();
+        return !next.joinsTransaction() && !share.hasPermitFor(next) && !isLastChance;
     }
 
     /// Asked before the request starts.
@@ -131,6 +130,9 @@ final class PendingRequests {
 
     /// Called when the connection has closed.
     void returnPermits() { started.forEach(share::returnPermit); }
+
+    /// Lets requests start without permits, because the connection closes.
+    void waivePermits() { isLastChance = true; }
 
     boolean isIdle() {
         return started.isEmpty();

@@ -12,6 +12,9 @@ record RequestCaller(RespRequest request, long waitedNanos,
     public long patienceNanos() { return RespRequest.TIMEOUT.toNanos(); }
 
     @Override
+    public boolean isCancelled(boolean isRepeat) { return !request.isWanted(); }
+
+    @Override
     public void onExecuted(int step, long nanos) { request.addExecutionTime(nanos); }
 
     @Override

@@ -8,6 +8,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Outcome;
@@ -139,8 +140,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// As in Redis, a client may send commands and leave.
     private void startLastRequests() {
         writes.onInputEnd();
-        while (!pending.isIdle() && startNext())
-            continue;
+        pending.waivePermits();
+        while (!pending.isIdle() && !store.isPaused() && pending.mayStartNext())
+            initialized(dispatcher).start(Objects.requireNonNull(pending.next()));
         store.order().advance();
     }
 
@@ -242,6 +244,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         request.setArrived(timeouts.lastReadNanos());
         celery.onRequest(request.arguments());
         pops.onRequest(request);
+        store.onArrived(request);
         memory.addArguments(request);
         if (!pending.hasWaiting() && mayStart(request) && pending.mayStart(request)) {
             initialized(dispatcher).start(request);
@@ -440,7 +443,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private void send() {
         var ctx = context();
         holdsReplies = session().subscriptions().awaitsConfirmation() && !isStopping;
-        if (holdsReplies || (store.delaysReplies() && !isClogged() && !isStopping)) return;
+        if (holdsReplies
+                || (store.delaysReplies(pending.hasWaiting()) && !isClogged() && !isStopping))
+            return;
         sender().send(ending && pending.isEmpty());
         memory.onRepliesWritten();
         // An ending connection discards what it reads, so that a client that still sends can read the replies.

@@ -423,6 +423,13 @@ public final class RespRequest implements Consumer<Outcome> {
         accept(ofStore, writes);
     }
 
+    /// Answers a command that has changed scripts, users or settings by itself.
+    public void answerChange(Outcome ofStore, Reply success) {
+        format = (_, out) -> success.write(out);
+        writes |= RequestOrder.isOfCluster(ofStore);
+        accept(ofStore);
+    }
+
     void acceptOfWrite(Outcome ofStore) {
         writes = true;
         accept(ofStore);

@@ -84,7 +84,7 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
 
     @Override
     public final boolean isCancelled(boolean isRepeat) {
-        return connection().store().dropsWrites(isRepeat);
+        return connection().store().drops(request, isRepeat);
     }
 
     @Override

@@ -58,13 +58,8 @@ final class ScriptChanges {
             if (refusal != null)
                 request.answer(out -> out.error(refusal));
             else
-                answer(request, outcome, success);
+                request.answerChange(outcome, success);
         });
-    }
-
-    static void answer(RespRequest request, Outcome outcome, RespRequest.Reply success) {
-        request.setFormat((_, out) -> success.write(out));
-        request.accept(outcome);
     }
 
     private void startNext(KeyValueStore store) {

@@ -168,7 +168,7 @@ public final class ScriptCommands {
                 scripts.keep(store, script);
                 request.answer(reply);
             } else {
-                ScriptChanges.answer(request, outcome, reply);
+                request.answerChange(outcome, reply);
             }
         });
     }

@@ -108,9 +108,9 @@ final class ReadScheduler {
         var outcome = caller == null ? null : refusal(read, caller);
         if (outcome == null) {
             outcome = lookUp(read, caller, false);
-            if (outcome == null || hasFoundExpiredKey(0) || awaitsMemory(caller, outcome))
-                return false;
+            if (outcome == null || hasFoundExpiredKey(0)) return false;
         }
+        if (awaitsMemory(caller, outcome)) return false;
         if (isTooSlowForLoop(read, outcome)) {
             readLong(read, new PendingRead(read, deadlines.nanosAfter(timeout), reply), outcome);
         } else {
@@ -150,7 +150,9 @@ final class ReadScheduler {
     }
 
     private static boolean awaitsMemory(@Nullable ReadCaller caller, Outcome found) {
-        return caller != null && found.valueBytes() > SMALL_RESULT_BYTES_MAX
+        return caller != null
+                && (found instanceof Outcome.Overloaded
+                        || found.valueBytes() > SMALL_RESULT_BYTES_MAX)
                 && caller.awaitsMemory();
     }
 

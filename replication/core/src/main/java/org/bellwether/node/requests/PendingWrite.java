@@ -25,6 +25,8 @@ public final class PendingWrite extends PendingCall {
     public boolean isSlow;
     /// Whether the leader is reading its rows from a slow disk.
     public boolean isLoading;
+    /// Whether its client's node has asked the leader to drop it.
+    public boolean isWithdrawn;
     /// Set if a receipt proves that the write ran, but the leader's reply would say more. The write
     /// is then never repeated, and its caller gets this outcome if the reply is lost.
     @Nullable
@@ -85,7 +87,7 @@ public final class PendingWrite extends PendingCall {
     /// Answers the write if it is cancelled, or if it would be repeated after its deadline. It
     /// must not be in flight.
     public boolean dropIfUnwanted(Loop loop) {
-        if (isCancelled(isRepeat))
+        if (isWithdrawn || isCancelled(isRepeat))
             answer(RequestOrder.DROPPED);
         else if (isRepeat && !isPatient() && isPastDeadline(loop.nanoTime())) answer(LATE);
         return isAnswered();

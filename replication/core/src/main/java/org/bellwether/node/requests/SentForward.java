@@ -1,5 +1,6 @@
 package org.bellwether.node.requests;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Outcome;
@@ -16,6 +17,8 @@ public final class SentForward extends SentRequest {
     /// In the order of the message.
     final List<PendingWrite> callers;
     final Sender sender;
+    /// When it was added to [SentRequests], by that clock.
+    long startTick;
 
     /// The part that has sent the message.
     public interface Sender {
@@ -78,9 +81,16 @@ public final class SentForward extends SentRequest {
         }
     }
 
-    boolean hasCallerPastDeadline(long nanos) {
-        return callers.stream()
-                .anyMatch(write -> !write.isAnswered() && write.isPastDeadline(nanos));
+    /// Returns the indexes of the writes whose patient callers have been cancelled since the last call.
+    List<Integer> takeCancelled() {
+        var indexes = new ArrayList<Integer>(0);
+        for (int i = 0; i < callers.size(); i++) {
+            var write = callers.get(i);
+            if (write.isWithdrawn || !write.isPatient() || !write.isCancelled(false)) continue;
+            write.isWithdrawn = true;
+            indexes.add(i);
+        }
+        return indexes;
     }
 
     void expire(UnknownOutcomes unknown, TimeoutCheck now) {

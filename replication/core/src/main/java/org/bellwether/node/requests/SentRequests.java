@@ -41,7 +41,6 @@ public final class SentRequests {
     private final NodeId self;
     private final ClusterConfig config;
     private final int acceptanceTicksMax;
-    private final long replyNanosMax;
     private final UnknownOutcomes unknown;
     private final long firstId;
     private final SequencedMap<Long, SentForward> forwards = new LinkedHashMap<>();
@@ -53,7 +52,7 @@ public final class SentRequests {
     private Position applied = new Position(0, 0);
     /// Only the newest fence is kept. A later term decides the requests to earlier leaders.
     private @Nullable Fence fence;
-    /// The clock of the acceptances, on which a pause of this process counts as one tick.
+    /// A clock on which a pause of this process counts as one tick.
     private long ticks;
 
     /// @param firstId far from all IDs that this node has used before a restart
@@ -63,8 +62,7 @@ public final class SentRequests {
         this.config = config;
         this.acceptanceTicksMax = config.ticks(
                 config.electionTimeout().plusMillis(limits.timeoutMillisMax()));
-        this.replyNanosMax = Duration.ofMillis(limits.timeoutMillisMax()).toNanos()
-                * REPLY_TIMEOUTS;
+
         this.unknown = unknown;
         this.firstId = firstId;
         this.lastId = firstId;
@@ -82,7 +80,18 @@ public final class SentRequests {
     // Forwards.
 
     public void add(SentForward forward) {
+        forward.startTick = ticks;
         forwards.put(forward.id, forward);
+    }
+
+    /// Asks the leader to drop the writes that are cancelled, such as the pop of a worker that has
+    /// gone. Its reply still decides their outcomes.
+    public void withdrawCancelled(BiConsumer<NodeId, PeerMessage> send) {
+        for (var forward : List.copyOf(forwards.values())) {
+            var indexes = forward.takeCancelled();
+            if (!indexes.isEmpty())
+                send.accept(forward.leader.node(), new PeerMessage.Withdrawal(forward.id, indexes));
+        }
     }
 
     /// Returns an ID before which all forwards have their outcomes.
@@ -322,7 +331,7 @@ public final class SentRequests {
         for (var forward : List.copyOf(forwards.values())) {
             forward.expire(unknown, now);
             // Otherwise a patient caller would wait for ever if a healthy leader never replied.
-            if (forward.hasCallerPastDeadline(now.nanos() - replyNanosMax))
+            if (ticks - forward.startTick > (long) REPLY_TIMEOUTS * acceptanceTicksMax)
                 replyIsLost(forward, SentRequest.LEADER_IS_LATE);
             removeIfAnswered(forward);
         }

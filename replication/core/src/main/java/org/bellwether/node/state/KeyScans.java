@@ -164,8 +164,9 @@ final class KeyScans {
 
     void onHeartbeat(TimeoutCheck now) {
         for (var read : List.copyOf(waiting)) {
-            if (read.isOverdue(now)) answer(read, TIMEOUT);
+            if (read.isOverdue(now) || read.isCancelled(false)) answer(read, TIMEOUT);
         }
+        queued.removeIf(scan -> scan.read.isAnswered());
         if (sharedView == null) return;
         if (now.nanos() - sharedView.usedNanos > IDLE_NANOS
                 || now.nanos() - sharedView.madeNanos > AGE_NANOS)

@@ -110,7 +110,7 @@ final class Listings {
     }
 
     void onHeartbeat(TimeoutCheck now) {
-        refuseWaiting(call -> call.isOverdue(now), BUSY);
+        refuseWaiting(call -> call.isOverdue(now) || call.isCancelled(false), BUSY);
         openWaiting();
         for (var page : List.copyOf(waiting)) {
             if (page.isOverdue(now))

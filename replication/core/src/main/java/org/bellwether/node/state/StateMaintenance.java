@@ -268,18 +268,20 @@ public final class StateMaintenance {
         listings.open(prefix, timeout, opened, refused);
     }
 
-    public void onHeartbeat(Raft raft, TimeoutCheck now) {
+    public void onHeartbeat(Raft raft, long nowNanos) {
+        // These reads need no quorum any more, so patient callers wait for them.
+        var now = new TimeoutCheck(nowNanos, 0);
         listings.onHeartbeat(now);
         scans.onHeartbeat(now);
-        flushedKeys.onHeartbeat(raft, now.nanos());
+        flushedKeys.onHeartbeat(raft, nowNanos);
         slowReads.onHeartbeat(now);
         rangeScans.onHeartbeat(now);
-        source.expire(now.nanos());
-        fetch.expire(now.nanos());
-        comparisons.expire(now.nanos());
-        divergence.onHeartbeat(raft, now.nanos());
+        source.expire(nowNanos);
+        fetch.expire(nowNanos);
+        comparisons.expire(nowNanos);
+        divergence.onHeartbeat(raft, nowNanos);
         checkpointer.onHeartbeat(raft, fetch.isUnderWay(), divergence.suspicion() != null,
-                now.nanos());
+                nowNanos);
     }
 
     /// @param outcome for callers that wait

@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -60,11 +61,12 @@ final class ForwardReplies {
 
     /// Returns the caller that stands for the client of the other node.
     PatientCaller callerOf(RequestId.Forwarded id, PeerMessage.Forward forward,
-            long patienceNanos) {
-        return new RemoteCaller(this, id, patienceNanos,
-                forward.callers().isEmpty()
-                        ? PatientCaller.NO_PIPELINE
-                        : forward.callers().get(id.index()).pipelineId());
+            Duration timeout) {
+        if (forward.callers().isEmpty())
+            return new RemoteCaller(this, id, 0, PatientCaller.NO_PIPELINE);
+        var caller = forward.callers().get(id.index());
+        return new RemoteCaller(this, id, caller.isPatient() ? timeout.toNanos() : 0,
+                caller.pipelineId());
     }
 
     private void fail(long pipelineId) {

@@ -66,7 +66,7 @@ public final class Inbox {
 
     /// Large writes have a limit of their own, so that one of them leaves room for the usual ones.
     /// It holds one of this node's clients and one of another node at least.
-    boolean hasRoomFor(int commandBytes) {
+    private boolean hasRoomFor(int commandBytes) {
         if (size() >= limits.inboxCommandsMax()) return false;
         return commandBytes <= limits.entryBytesMax()
                 ? bytes - largeBytes + commandBytes <= limits.inboxBytesMax()
@@ -213,6 +213,11 @@ public final class Inbox {
                 .max(Comparator.comparingInt(write -> write.command.bytes));
         largest.ifPresent(write -> PendingCall.answerAll(take(write::equals), outcome));
         return largest.isPresent();
+    }
+
+    void withdraw(Predicate<PendingWrite> which) {
+        for (var write : writes)
+            write.isWithdrawn |= which.test(write);
     }
 
     void answerAll(Outcome outcome) {

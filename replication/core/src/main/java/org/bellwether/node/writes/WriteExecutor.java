@@ -399,6 +399,8 @@ final class WriteExecutor implements EntryMaker, Execution {
         } else if (raft.acceptsProposals() && !storage.isCongested()) {
             finish(slow, done);
             yieldLoop();
+        } else if (storage.isCongested() && storage.isFull()) {
+            stop(slow, LeaderWrites.STORAGE_FULL);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -143,29 +144,25 @@ public final class Writes {
 
     /// Receives writes from a node that considers this one the leader.
     public void received(NodeId from, Forward forward) {
-        int millis = Math.clamp(forward.timeoutMillis(), 0, parts.limits().timeoutMillisMax());
+        // Before cluster version 8, a forward does not say which callers are patient. Its sender
+        // enforces their timeouts, but `Ack.ALL` needs the reply that is sent at the deadline.
+        boolean mayBePatient = forward.wantsReceipts() && forward.callers().isEmpty()
+                && forward.ack() != Ack.ALL;
+        int millisMax = parts.limits().timeoutMillisMax();
+        int millis = mayBePatient ? millisMax : Math.clamp(forward.timeoutMillis(), 0, millisMax);
         long deadline = parts.loop().nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
         role.execution().onForward(from, forward);
         for (int i = 0; i < forward.commands().size(); i++) {
             var id = new RequestId.Forwarded(from, forward.id(), i, forward.wantsReceipts());
             var reply = stages.replies.callerOf(id, forward,
-                    isPatient(forward, i) ? Duration.ofMillis(millis).toNanos() : 0);
+                    Duration.ofMillis(millis));
             if (isOutdated)
                 reply.accept(new Outcome.NotLeader(null));
             else
                 addForwarded(id, forward, deadline, reply);
         }
         context.scheduleTurn();
-    }
-
-    /// Before cluster version 8, a forward does not describe its callers. Its sender enforces their
-    /// timeouts, but one with [Ack#ALL] needs the reply that is sent at the deadline.
-    private boolean isPatient(Forward forward, int index) {
-        return forward.callers().isEmpty()
-                ? forward.ack() != Ack.ALL
-                        && stages.inbox.hasRoomFor(forward.commands().get(index).length)
-                : forward.callers().get(index).isPatient();
     }
 
     /// Whether the message is for the leader of a term in which this node does not lead. Its sender
@@ -236,6 +233,14 @@ public final class Writes {
         sent.received(from, times);
     }
 
+    /// The writes are dropped at their turn, so that earlier ones of their pipelines still run.
+    public void received(NodeId from, PeerMessage.Withdrawal withdrawal) {
+        var indexes = new HashSet<>(withdrawal.indexes());
+        stages.inbox.withdraw(write -> write.id instanceof RequestId.Forwarded id
+                && id.forward() == withdrawal.id() && id.node().equals(from)
+                && indexes.contains(id.index()));
+    }
+
     public void received(PeerMessage.LeaseTimes times) {
         leases.received(times);
     }
@@ -264,11 +269,12 @@ public final class Writes {
     }
 
     /// Returns a number for the write that this leader must execute next; 0 if it has none, or is
-    /// executing one.
+    /// working on one.
     public long blockedWrite() {
-        return role instanceof LeaderWrites && !role.execution().state().isBusy()
-                ? stages.inbox.firstArrival()
-                : 0;
+        if (!(role instanceof LeaderWrites)) return 0;
+        var running = role.execution().state().writes();
+        if (running.isEmpty()) return stages.inbox.firstArrival();
+        return parts.storage().isCongested() ? running.getFirst().arrival : 0;
     }
 
     /// Applies a committed entry of this leader by its *layer*, which holds the changes that
@@ -393,6 +399,7 @@ public final class Writes {
     public void onHeartbeat(Raft raft) {
         role.execution().onHeartbeat();
         sent.requestFence(raft.term(), context::send);
+        if (machine.version() >= RulesVersion.V8) sent.withdrawCancelled(context::send);
         giveUpFormerLeaders(raft);
         repair.onHeartbeat(raft);
     }
