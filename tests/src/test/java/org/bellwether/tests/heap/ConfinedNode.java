@@ -1,5 +1,7 @@
 package org.bellwether.tests.heap;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,14 +26,22 @@ final class ConfinedNode implements AutoCloseable {
     }
 
     final BellProcess process;
-    private final MemoryGroup group;
+    final ControlGroup group;
     private final Map<Port, Address> addresses = new EnumMap<>(Port.class);
     private long peakBytes;
 
     /// @param first null to create the cluster
     ConfinedNode(Path dir, long limitBytes, StorageKind storage, @Nullable ConfinedNode first)
             throws IOException {
-        group = MemoryGroup.create(dir.getFileName().toString(), limitBytes);
+        this(dir, new ControlGroup(dir.getFileName().toString(), limitBytes), storage,
+                first == null ? List.of("--new") : first.joinOptions());
+    }
+
+    /// @param group   is closed with this node
+    /// @param options of `bell serve`, with `--new` or [#joinOptions]
+    ConfinedNode(Path dir, ControlGroup group, StorageKind storage, List<String> options) {
+        this.group = group;
+        long limitBytes = group.limitBytes;
         var command = new ArrayList<>(group.prefix());
         command.addAll(List.of(BellProgram.JAVA, "@../build/node.flags"));
         command.addAll(SocketSetup.jvmFlags());
@@ -41,9 +51,7 @@ final class ConfinedNode implements AutoCloseable {
         var arguments = new ArrayList<>(List.of("serve", "--dir", dir.toString(), "--memory-limit",
                 (limitBytes >> 20) + "m", "--storage", storage.label(), "--resp-flush",
                 "--script-time", "30s"));
-        arguments.addAll(first == null
-                ? List.of("--new")
-                : List.of("--join", first.address(Port.HTTP).toString()));
+        arguments.addAll(options);
         int number = Ports.row(Port.values().length);
         for (var port : Port.values()) {
             addresses.put(port, new Address("127.0.0.1", number++));
@@ -51,6 +59,11 @@ final class ConfinedNode implements AutoCloseable {
                     List.of("--" + port.name().toLowerCase(Locale.ROOT), address(port).toString()));
         }
         process = BellProcess.startAs(command, arguments.toArray(String[]::new));
+    }
+
+    /// Returns the options with which another node joins this one.
+    List<String> joinOptions() {
+        return List.of("--join", address(Port.HTTP).toString());
     }
 
     Address address(Port port) {
@@ -61,6 +74,15 @@ final class ConfinedNode implements AutoCloseable {
     long peakBytes() throws IOException {
         peakBytes = Math.max(peakBytes, group.anonymousBytes());
         return peakBytes;
+    }
+
+    /// Returns the terms that had a leader. A replica logs the same one again after a lost contact.
+    static List<String> termsOf(List<ConfinedNode> nodes) {
+        var lines = nodes.stream().flatMap(node -> node.process.lines().stream())
+                .filter(line -> line.contains(" leads in term "))
+                .map(line -> line.substring(line.indexOf(" in term "))).distinct().toList();
+        assertNotEquals(List.of(), lines);
+        return lines;
     }
 
     @Override

@@ -2,7 +2,6 @@ package org.bellwether.tests.heap;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -93,7 +92,7 @@ class ContainerLimitTest {
         var setUp = requests.setUp();
         Await.until("the keys for reads", () -> setUp.exchange(nodes.getFirst()) == null);
         var tally = new RequestTally(requests.all());
-        var terms = terms();
+        var terms = ConfinedNode.termsOf(nodes);
         for (var node : nodes)
             requests.listeners().forEach(listener -> clients.execute(() -> listen(listener, node)));
         clients.execute(() -> sendRounds(tally, random));
@@ -105,18 +104,9 @@ class ContainerLimitTest {
                         node.process.text() + "\npeak: " + (node.peakBytes() >> 20) + " MiB");
             System.out.println(tally);
         }
-        assertAll(() -> assertEquals(terms, terms()),
+        assertAll(() -> assertEquals(terms, ConfinedNode.termsOf(nodes)),
                 () -> assertEquals(List.of(), tally.withoutLateSuccess(),
                         "never succeeded in the second half"));
-    }
-
-    /// Returns the terms that had a leader. A replica logs the same one again after a lost contact.
-    private List<String> terms() {
-        var lines = nodes.stream().flatMap(node -> node.process.lines().stream())
-                .filter(line -> line.contains(" leads in term "))
-                .map(line -> line.substring(line.indexOf(" in term "))).distinct().toList();
-        assertNotEquals(List.of(), lines);
-        return lines;
     }
 
     private void watchNodes(RequestTally tally) throws IOException, InterruptedException {

@@ -1,4 +1,4 @@
-/// Large and odd requests to nodes with the smallest heap.
+/// Large and odd requests to nodes with the smallest heap, and bursts to nodes with little CPU.
 @NullMarked
 package org.bellwether.tests.heap;
 
