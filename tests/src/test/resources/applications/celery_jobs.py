@@ -9,7 +9,6 @@ import kombu.transport.redis
 from celery import Celery, group, signals
 
 BULK = 1000
-PIPELINE = 200
 role, target, *backlog = sys.argv[1:]
 if target.isdigit():
     app = Celery('jobs', broker=f'redis://127.0.0.1:{target}/5', backend=f'redis://127.0.0.1:{target}/6')
@@ -56,11 +55,11 @@ def fill(state, first, count):
 
     kombu.transport.redis.Channel._put = put
     jobs = [f'job-{int(first) + n}' for n in range(int(count))]
-    for start in range(0, len(jobs), PIPELINE):
-        for job in jobs[start:start + PIPELINE]:
+    for start in range(0, len(jobs), BULK):
+        for job in jobs[start:start + BULK]:
             work.apply_async([job], ignore_result=True)
         pipeline.execute()
-        for job in jobs[start:start + PIPELINE]:
+        for job in jobs[start:start + BULK]:
             say(f'added {job}')
 
 

@@ -69,7 +69,7 @@ if ($role == 'fill') {
     $store = app('redis')->connection()->client();
     $suffix = ['waiting' => '', 'due' => ':delayed', 'stalled' => ':reserved'][$state];
     $scores = $suffix ? $store->zPopMin("queues:$model$suffix") : [$store->lPop("queues:$model") => 0];
-    foreach (array_chunk(range($first, $first + $count - 1), 200) as $numbers) {
+    foreach (array_chunk(range($first, $first + $count - 1), 1000) as $numbers) {
         $store->pipeline();
         foreach ($numbers as $number) {
             $job = str_replace('job-NUMBER', "job-$number", key($scores));
