@@ -54,9 +54,7 @@ enum ClientKind {
         if (scenario == null && isNewest && Math.floorMod(seed, MIXED_SEEDS) == 17) {
             kinds.addAll(List.of(CACHE, TRANSACTIONS, JOBS));
         } else if (Math.floorMod(seed, CACHE_SEEDS) == 3) {
-            // These clients wait for no reply, so they can overload a slow cluster for good. The
-            // zone drill demands progress while its clients run.
-            if (!plan.has(Scenario.Option.ZONES)) kinds.add(CACHE);
+            kinds.add(CACHE);
         } else {
             if (Math.floorMod(seed, FAILOVER_SEEDS) == 0) kinds.add(FAILOVER);
             if (Math.floorMod(seed, MIXED_PIPELINE_SEEDS) == 1) kinds.add(MIXED_PIPELINES);
