@@ -81,6 +81,7 @@ final class NodeTicker {
     private void tickParts() {
         wiring.memory.update();
         wiring.cluster.onTick(raft);
+        driver.strain().onTick(raft, parts.state().machine().version());
         driver.onTick();
         wiring.terms.onTick(raft);
         wiring.queues.onTick();

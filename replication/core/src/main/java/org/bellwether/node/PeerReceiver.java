@@ -72,7 +72,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.PlannedStop stop -> stops.received(from, stop);
                 case PeerMessage.Stopping _ -> failures.stops(from);
                 case PeerMessage.RequestDropped _ -> failures.noteFailure();
-                case PeerMessage.LeaderStrained _ -> driver.strain().warnedBy(from);
+                case PeerMessage.Strained _ -> driver.strain().warnedBy(driver.raft(), from);
                 case PeerMessage.Heaps known -> heaps.received(driver.raft(), from, known);
                 case PeerMessage.Withdrawal withdrawal -> writes.received(from, withdrawal);
                 case PeerMessage.ExecutionTimes times -> writes.received(from, times);

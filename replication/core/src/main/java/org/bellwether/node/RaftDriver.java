@@ -92,7 +92,7 @@ final class RaftDriver implements LogWriter.Owner {
         this.terms = terms;
         this.cluster = cluster;
         this.maintenance = maintenance;
-        this.strain = new LeaderStrain(settings, context, transport);
+        this.strain = new LeaderStrain(settings, context, transport, cluster.throttling());
     }
 
     Raft raft() {
@@ -273,6 +273,8 @@ final class RaftDriver implements LogWriter.Owner {
         // Dropping appends is safe, because the leader sends them again.
         if (context.memory().freeBytes() < 0) postponed.clear();
         processPostponed();
+        int missedTicks = cluster.throttling().missedTicks();
+        if (missedTicks > 0) handle(new Event.TicksMissed(missedTicks));
         countTick();
     }
 

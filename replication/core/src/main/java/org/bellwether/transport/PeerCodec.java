@@ -62,7 +62,7 @@ public final class PeerCodec {
     static final int KEYS_READ = 56;
     static final int STOPPING = 57;
     static final int REQUEST_DROPPED = 58;
-    static final int LEADER_STRAINED = 59;
+    static final int STRAINED = 59;
     static final int COUNTED_PUBLISHED = 60;
     static final int PUBLISHED_COUNT = 61;
     static final int LINK_RENEWED = 62;
@@ -208,7 +208,7 @@ public final class PeerCodec {
                 finish(begin(32).u8(PLANNED_STOP).bool(isConsent), List.of());
             case PeerMessage.Stopping _ -> finish(begin(32).u8(STOPPING), List.of());
             case PeerMessage.RequestDropped _ -> finish(begin(32).u8(REQUEST_DROPPED), List.of());
-            case PeerMessage.LeaderStrained _ -> finish(begin(32).u8(LEADER_STRAINED), List.of());
+            case PeerMessage.Strained _ -> finish(begin(32).u8(STRAINED), List.of());
             case PeerMessage.LeaderBusy(int millis) ->
                 finish(begin(32).u8(LEADER_BUSY).i32(millis), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
@@ -395,7 +395,7 @@ public final class PeerCodec {
             case PLANNED_STOP -> new PeerMessage.PlannedStop(in.bool());
             case STOPPING -> new PeerMessage.Stopping();
             case REQUEST_DROPPED -> new PeerMessage.RequestDropped();
-            case LEADER_STRAINED -> new PeerMessage.LeaderStrained();
+            case STRAINED -> new PeerMessage.Strained();
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));
             case QUEUES_REQUEST -> new PeerMessage.QueuesRequest(in.i64());
             case QUEUES_REPLY -> new PeerMessage.QueuesReply(in.i64(), readPayload(in, payloads));

@@ -252,9 +252,9 @@ public sealed interface PeerMessage {
     /// version 6 of the rules.
     record RequestDropped() implements PeerMessage {}
 
-    /// The leader holds large requests, and may pause for garbage collection. Sent only under version 6
-    /// of the rules.
-    record LeaderStrained() implements PeerMessage {}
+    /// The sender may pause, because it holds large requests or is throttled. A leader sends this from
+    /// version 6 of the rules, and a follower from version 8.
+    record Strained() implements PeerMessage {}
 
     /// The leader of this term has handed over, and executes no more renewals. Sent only under version 6
     /// of the rules.

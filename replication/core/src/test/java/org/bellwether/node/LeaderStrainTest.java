@@ -27,7 +27,7 @@ class LeaderStrainTest {
             // It falls silent after three warnings to each follower.
             leader.transport.sendFilter = message -> {
                 if (warnings.size() == 6) return Optional.empty();
-                if (message instanceof PeerMessage.LeaderStrained) warnings.add(System.nanoTime());
+                if (message instanceof PeerMessage.Strained) warnings.add(System.nanoTime());
                 return Optional.of(message);
             };
 

@@ -120,7 +120,7 @@ final class RandomMessages {
         all.add(new PeerMessage.LinkRenewed());
         all.add(new PeerMessage.PlannedStop(random.nextBoolean()));
         all.add(new PeerMessage.RequestDropped());
-        all.add(new PeerMessage.LeaderStrained());
+        all.add(new PeerMessage.Strained());
         all.add(new PeerMessage.LeaseTimes(7, List.of(new PeerMessage.LeaseTime(-3, 2, 9_000))));
         all.add(new PeerMessage.Notice(new byte[]{(byte) random.nextInt()}));
         all.add(new PeerMessage.KeysRead(new byte[Integer.BYTES * random.nextInt(9)]));

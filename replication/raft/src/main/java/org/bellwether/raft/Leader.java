@@ -379,6 +379,10 @@ final class Leader implements Role {
         }
     }
 
+    void ticksMissed(int ticks) {
+        heartbeatTicks += Math.min(ticks, core.config.heartbeatTicks());
+    }
+
     /// Whether the other voters may be able to elect a successor, for which they must sync their
     /// votes. Otherwise a leader whose disk hangs stays, because it can at least serve reads.
     private boolean isReplaceable() {

@@ -94,6 +94,9 @@ public class Raft {
     public final Effects handle(Event event) {
         switch (event) {
             case Event.Tick _ -> tick();
+            case Event.TicksMissed(int missed) -> {
+                if (role instanceof Leader leader) leader.ticksMissed(missed);
+            }
             case Event.PauseExpected _ -> suspicion.resetPunctuality();
             case Event.Received(var from, var message) -> received(from, message);
             case Event.Propose(var payloads) -> requireLeader("a proposal").propose(payloads);

@@ -99,6 +99,6 @@ final class Version6Encodings {
                 new PeerMessage.LeaseTimes(term, List.of(new PeerMessage.LeaseTime(3, 4, 5))));
         samples.add("stopping", new PeerMessage.Stopping());
         samples.add("request dropped", new PeerMessage.RequestDropped());
-        samples.add("leader strained", new PeerMessage.LeaderStrained());
+        samples.add("leader strained", new PeerMessage.Strained());
     }
 }

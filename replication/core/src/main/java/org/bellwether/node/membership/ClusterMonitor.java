@@ -44,6 +44,7 @@ public final class ClusterMonitor {
     private final MembershipLinks links;
     private final CatchUpMonitor catchUpMonitor;
     private final NodeHealth health;
+    private final Throttling throttling;
     private final VitalsExchange vitals;
     private final LeaderRelief relief;
     private final ClusterViewBuilder views;
@@ -64,11 +65,12 @@ public final class ClusterMonitor {
         var lag = new ReplicationLag();
         this.catchUpMonitor = new CatchUpMonitor(maintenance.source(), lag, events);
         var diagnosis = new Diagnosis(settings.cluster().electionTimeout());
+        this.throttling = new Throttling(settings.cluster(), loop.nanoTime());
         this.vitals = new VitalsExchange(settings, context, logWriter.recentSyncs(), diagnosis,
-                loop.nanoTime());
+                throttling, loop.nanoTime());
         this.health = new NodeHealth(settings, loop, storage, logWriter, lag, diagnosis, context,
                 events);
-        this.relief = new LeaderRelief(settings, context, health, diagnosis, events);
+        this.relief = new LeaderRelief(settings, context, health, diagnosis, throttling, events);
         this.views = new ClusterViewBuilder(self, settings.cluster().tick(), links, catchUpMonitor,
                 health);
     }
@@ -202,7 +204,12 @@ public final class ClusterMonitor {
         health.compareWithOwnLog(raft, from, reply);
     }
 
+    public Throttling throttling() {
+        return throttling;
+    }
+
     public void onTick(Raft raft) {
+        throttling.onTick(loop.nanoTime());
         health.tick(raft, loop.nanoTime());
         if (storage.metadata().version() >= RulesVersion.V7)
             vitals.onTick(raft, maintenance.bytesApplied(), loop.nanoTime());
@@ -210,6 +217,7 @@ public final class ClusterMonitor {
 
     /// Sends no ping, because it would carry a tick that has passed.
     public void onSleptTick(Raft raft, long dueNanos) {
+        throttling.onTick(dueNanos);
         health.tick(raft, dueNanos);
         vitals.onSleptTick();
     }

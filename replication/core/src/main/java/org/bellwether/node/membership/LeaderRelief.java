@@ -26,18 +26,20 @@ final class LeaderRelief {
     private final NodeContext context;
     private final NodeHealth health;
     private final Diagnosis diagnosis;
+    private final Throttling throttling;
     private final EventLog events;
     private final Deque<Long> electionNanos = new ArrayDeque<>();
     private final Deque<Long> attemptNanos = new ArrayDeque<>();
 
     LeaderRelief(NodeSettings settings, NodeContext context, NodeHealth health,
-            Diagnosis diagnosis, EventLog events) {
+            Diagnosis diagnosis, Throttling throttling, EventLog events) {
         this.self = settings.self();
         this.isPreferred = settings.joinRecord().self().placement().isPreferredLeader();
         this.retryNanos = RETRY_ELECTION_TIMEOUTS * settings.cluster().electionTimeout().toNanos();
         this.context = context;
         this.health = health;
         this.diagnosis = diagnosis;
+        this.throttling = throttling;
         this.events = events;
     }
 
@@ -49,7 +51,7 @@ final class LeaderRelief {
     /// Called by a leader.
     void onHeartbeat(Raft raft, long nowNanos) {
         // The load may starve the next leader as well, so all changes of the leader count here.
-        boolean isStarved = health.isStarvedForLong()
+        boolean isStarved = health.isStarvedForLong() && !isMajorityThrottled(raft)
                 && countRecent(electionNanos, nowNanos) <= HANDOVERS_MAX;
         var symptom = diagnosis.symptomOf(self);
         // The operator may prefer a distant node, because the application is beside it.
@@ -63,6 +65,7 @@ final class LeaderRelief {
                         // Before version 7 of the rules, no voter is known to be healthy.
                         && (isStarved
                                 ? diagnosis.symptomOf(member.id()) == null
+                                        && !throttling.hasWarned(member.id())
                                 : diagnosis.isHealthy(member.id())))
                 .max(Comparator.comparing(member -> member.placement().isPreferredLeader()))
                 .ifPresent(next -> {
@@ -71,6 +74,13 @@ final class LeaderRelief {
                             + " hands leadership over to " + next.name() + ", because " + reason);
                     context.handle(new Event.Transfer(next.id()));
                 });
+    }
+
+    /// Then each quorum includes a throttled voter, and the others probably have the same limit.
+    private boolean isMajorityThrottled(Raft raft) {
+        var voters = raft.membership().voters();
+        return 2 * voters.stream().filter(id -> id.equals(self) || throttling.hasWarned(id))
+                .count() > voters.size();
     }
 
     private boolean mayAttempt(long nowNanos) {

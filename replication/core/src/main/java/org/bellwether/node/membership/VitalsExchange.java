@@ -32,6 +32,7 @@ final class VitalsExchange {
     private final NodeContext context;
     private final RecentSyncs syncs;
     private final Diagnosis diagnosis;
+    private final Throttling throttling;
     private final Map<NodeId, LastPong> pongs = new TreeMap<>();
     private Vitals own = Vitals.NONE;
     private long ticks;
@@ -42,7 +43,7 @@ final class VitalsExchange {
     private record LastPong(long nanos, int roundTripTicks, Vitals vitals) {}
 
     VitalsExchange(NodeSettings settings, NodeContext context, RecentSyncs syncs,
-            Diagnosis diagnosis, long nowNanos) {
+            Diagnosis diagnosis, Throttling throttling, long nowNanos) {
         this.self = settings.self();
         this.tickNanos = settings.cluster().tick().toNanos();
         this.electionNanos = settings.cluster().electionTimeout().toNanos();
@@ -50,6 +51,7 @@ final class VitalsExchange {
         this.context = context;
         this.syncs = syncs;
         this.diagnosis = diagnosis;
+        this.throttling = throttling;
     }
 
     void received(NodeId from, Ping ping) {
@@ -98,9 +100,10 @@ final class VitalsExchange {
         int peersNeeded = voters.size() / 2;
         boolean hasRoundTrip = !isBusy && peersNeeded > 0 && roundTrips.length >= peersNeeded;
         int[] millis = syncs.sortedMillis(nowNanos);
-        // Idleness is no evidence: it neither makes a disk slow, nor cures a slow one.
+        // Idleness is no evidence: it neither makes a disk slow, nor cures a slow one. Nor is
+        // throttling, because the time of a sync includes the wait for the loop.
         boolean judgesDisk = syncs.nanosSinceLast(nowNanos) <= electionNanos * 3 / 2
-                || diagnosis.has(self, Diagnosis.Symptom.SLOW_DISK);
+                && !throttling.isThrottled() || diagnosis.has(self, Diagnosis.Symptom.SLOW_DISK);
         return new Vitals(voters.contains(self) ? roundTrips.length : Vitals.UNKNOWN,
                 hasRoundTrip ? roundTrips[peersNeeded - 1] : Vitals.UNKNOWN,
                 millis.length == 0 || !judgesDisk ? Vitals.UNKNOWN : millis[0],
