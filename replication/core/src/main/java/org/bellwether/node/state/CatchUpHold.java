@@ -48,6 +48,8 @@ final class CatchUpHold {
         return applied.bytes - reached.bytes <= limit;
     }
 
+    long heldBytes() { return latest.bytes - reached.bytes; }
+
     long neededAfter() {
         return reached.index;
     }

@@ -15,9 +15,10 @@ import org.bellwether.storage.StorageCongestedException;
 
 /// Regularly makes the tables durable, and then compacts the log. It keeps the end of the log for
 /// replicas that are not far behind, the entries that the receiver of a snapshot needs, and those
-/// that the backups lack. A nearly full disk keeps none of these, so that it need not refuse writes.
+/// that the backups lack. A nearly full disk keeps little, so that it need not refuse writes.
 final class Checkpointer {
     private static final long SECOND = 1_000_000_000L;
+    private static final long SMALL_HOLD_BYTES_MAX = 16 << 20;
     /// Pause after a checkpoint that failed because the disk was full.
     private static final long RETRY_NANOS = 5 * SECOND;
 
@@ -164,8 +165,12 @@ final class Checkpointer {
         long applied = Math.min(storage.appliedIndex(), raft.appliedAndSyncedIndex());
         long through = Math.min(storage.durableIndex(), applied);
         boolean nearlyFull = isNearlyFull();
-        if (!nearlyFull)
-            through = Math.min(through, Math.min(olderThanKeepTime, source.neededAfter()));
+        if (!nearlyFull) through = Math.min(through, olderThanKeepTime);
+        // A small hold lets the data move to a larger disk while clients write.
+        long holdBytesMax = nearlyFull
+                ? Math.min(config.flushBytes() / 4, SMALL_HOLD_BYTES_MAX)
+                : Long.MAX_VALUE;
+        if (!logWriter.isFull()) through = Math.min(through, source.neededAfter(holdBytesMax));
         if (nearlyFull) {
             if (through <= compactedWhenFull) return;
             compact(through, 0, asked -> {

@@ -234,11 +234,11 @@ public final class SnapshotSource {
     }
 
     /// Returns the index after which receivers need the log, or [Long#MAX_VALUE] if there are none.
-    long neededAfter() {
-        long oldest = Long.MAX_VALUE;
-        for (var hold : holds.values())
-            oldest = Math.min(oldest, hold.neededAfter());
-        return oldest;
+    ///
+    /// @param bytesMax a receiver that needs more of the log does not count
+    long neededAfter(long bytesMax) {
+        return holds.values().stream().filter(hold -> hold.heldBytes() <= bytesMax)
+                .mapToLong(CatchUpHold::neededAfter).min().orElse(Long.MAX_VALUE);
     }
 
     /// Returns the progress of the transfer to this peer; null if there is none, or if everything

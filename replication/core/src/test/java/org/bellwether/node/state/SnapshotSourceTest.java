@@ -66,17 +66,24 @@ final class SnapshotSourceTest extends PartContext {
     void holdEndsWhenAConnectedReceiverIsSilentFor30Seconds() {
         source.expire(Duration.ofMinutes(1).toNanos());
         pass(Duration.ofSeconds(29));
-        assertEquals(1, source.neededAfter());
+        assertEquals(1, source.neededAfter(Long.MAX_VALUE));
         pass(Duration.ofSeconds(2));
-        assertEquals(Long.MAX_VALUE, source.neededAfter());
+        assertEquals(Long.MAX_VALUE, source.neededAfter(Long.MAX_VALUE));
+    }
+
+    @Test
+    void aNearlyFullDiskKeepsOnlyASmallHold() {
+        source.advanceHolds(raft(), new LogMark(2, 100));
+        assertEquals(1, source.neededAfter(100));
+        assertEquals(Long.MAX_VALUE, source.neededAfter(99));
     }
 
     @Test
     void holdEndsWhenItsFirstEntryIsCompacted() {
         pass(Duration.ofSeconds(1));
-        assertEquals(1, source.neededAfter());
+        assertEquals(1, source.neededAfter(Long.MAX_VALUE));
         handle(new Event.Compacted(raft().last()));
         pass(Duration.ofSeconds(1));
-        assertEquals(Long.MAX_VALUE, source.neededAfter());
+        assertEquals(Long.MAX_VALUE, source.neededAfter(Long.MAX_VALUE));
     }
 }
