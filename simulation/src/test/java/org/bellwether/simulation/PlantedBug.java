@@ -361,7 +361,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                             @Override
                             public boolean repeatsRequestToLead(Outcome outcome) {
                                 return outcome instanceof Outcome.Overloaded overloaded
-                                        && overloaded.cause() == Outcome.Busy.FULL;
+                                        && overloaded.cause() == Outcome.Busy.NO_LEADER;
                             }
                         })),
                 new PlantedBug("tail applied at restart", ReplicationScenarios.RESTORED_DISKS,

@@ -76,7 +76,7 @@ final class RolloutScenarios {
         cluster.holdsWithin(2 * busy.toNanos(), last::isDone);
         cluster.expect("requests time out in the queue", !request.isDone()
                 && last.getNow(null) instanceof Outcome.Overloaded overloaded
-                && overloaded.cause() == Outcome.Busy.NO_LEADER);
+                && overloaded.cause() == Outcome.Busy.FULL);
         long delayMax = REQUEST_HEARTBEATS_MAX * cluster.config.heartbeat().toNanos();
         if (!cluster.holdsWithin(delayMax, request::isDone))
             cluster.world.violated("the preferred node does not ask to lead with a free queue");
