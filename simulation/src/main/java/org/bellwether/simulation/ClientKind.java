@@ -16,6 +16,8 @@ enum ClientKind {
     PIPELINES,
     /// See [MixedPipelines].
     MIXED_PIPELINES,
+    /// All [MixedPipelines] have the shortest timeout, so that many of their writes fail.
+    SHORT_PATIENCE,
     /// See [CollectionClients].
     COLLECTIONS,
     /// See [CacheClients].
@@ -37,6 +39,7 @@ enum ClientKind {
     private static final int JOB_SEEDS = 11;
     private static final int FAILOVER_SEEDS = 3;
     private static final int MIXED_PIPELINE_SEEDS = 3;
+    private static final int SHORT_PATIENCE_SEEDS = 5 * MIXED_PIPELINE_SEEDS;
     private static final int MIXED_SEEDS = 19;
 
     /// Returns the clients of a run.
@@ -58,6 +61,7 @@ enum ClientKind {
         } else {
             if (Math.floorMod(seed, FAILOVER_SEEDS) == 0) kinds.add(FAILOVER);
             if (Math.floorMod(seed, MIXED_PIPELINE_SEEDS) == 1) kinds.add(MIXED_PIPELINES);
+            if (Math.floorMod(seed, SHORT_PATIENCE_SEEDS) == 1) kinds.add(SHORT_PATIENCE);
             if (isNewest && Math.floorMod(seed, TXN_SEEDS) == 2)
                 kinds.add(TRANSACTIONS);
             else if (scenario == null && Math.floorMod(seed, JOB_SEEDS) == 9)

@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,15 +18,18 @@ final class MixedPipelines {
     private final World world;
     private final Chance chance;
     private final List<SimulatedNode> nodes;
+    private final boolean hasShortPatience;
     private final Map<SimulatedNode, PipelinedConnection> connections = new LinkedHashMap<>();
+    private final List<PipelinedConnection> unchecked = new ArrayList<>();
     private boolean isStopped;
 
     MixedPipelines(SimulatedNode.Environment environment, Chance chance,
-            List<SimulatedNode> nodes) {
+            List<SimulatedNode> nodes, boolean hasShortPatience) {
         this.environment = environment;
         this.world = environment.world();
         this.chance = chance;
         this.nodes = nodes;
+        this.hasShortPatience = hasShortPatience;
     }
 
     void start() {
@@ -41,6 +45,18 @@ final class MixedPipelines {
         return connections.values().stream().allMatch(PipelinedConnection::isClosed);
     }
 
+    /// Checks the data of the interrupted connections, until each read has succeeded. Called at the
+    /// end of a run, because a write with an unknown outcome may take effect late.
+    void checkStoredData() {
+        unchecked.removeIf(connection -> !connection.needsCheck());
+        if (unchecked.isEmpty()) return;
+        for (var leader : nodes.stream().filter(SimulatedNode::leads).toList())
+            unchecked.forEach(connection -> leader.onLoop(connection::checkStoredData));
+        world.after(PAUSE, this::checkStoredData);
+    }
+
+    boolean isChecked() { return unchecked.isEmpty(); }
+
     private void keepSending(SimulatedNode host) {
         if (isStopped) return;
         if (host.isReady()) host.onLoop(node -> send(host, node));
@@ -53,8 +69,9 @@ final class MixedPipelines {
         if (isStopped || host.rulesVersion() < RulesVersion.V6) return;
         var last = connections.get(host);
         var connection = last == null || last.isClosed()
-                ? new PipelinedConnection(environment, chance, host, node)
+                ? new PipelinedConnection(environment, chance, host, node, hasShortPatience)
                 : last;
+        if (!connection.equals(last)) unchecked.add(connection);
         connections.put(host, connection);
         connection.sendBurst();
         var observer = nodes.get(chance.below(nodes.size()));

@@ -1,19 +1,24 @@
 package org.bellwether.simulation;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.bellwether.simulation.PipelineRequests.OwnKey;
 import org.bellwether.simulation.PipelineRequests.Request;
 
 /// Checks the replies of one [PipelinedConnection], in their order. Each write appends the number
 /// of its request to a key, so a value shows which writes have run, how often, and in which order.
 final class PipelineHistory {
+    static final int NO_DEPENDENT = Integer.MAX_VALUE;
+
     private final Consumer<String> violations;
     /// The index is the number of the request.
     private final List<Answered> answered = new ArrayList<>();
+    private final BitSet pipelineStarts = new BitSet();
     private final Map<OwnKey, List<Integer>> lastRead = new EnumMap<>(OwnKey.class);
     private final List<Observation> observations = new ArrayList<>();
 
@@ -23,7 +28,7 @@ final class PipelineHistory {
         UNKNOWN
     }
 
-    private record Answered(Request request, Effect effect) {}
+    private record Answered(Request request, Effect effect, IntSupplier firstDependent) {}
 
     /// Values that another client has read at once. They must show the first `requests`.
     private record Observation(Map<OwnKey, List<Integer>> values, int requests) {}
@@ -37,9 +42,41 @@ final class PipelineHistory {
     }
 
     /// Adds the next request, after the checks of its reply.
-    void add(Request request, Effect effect) {
-        answered.add(new Answered(request, effect));
+    ///
+    /// @param firstDependent the writes of its pipeline from this number on must not take effect
+    ///                       unless this one does. It is asked at the end of the run
+    void add(Request request, Effect effect, IntSupplier firstDependent) {
+        answered.add(new Answered(request, effect, firstDependent));
         checkObservations();
+    }
+
+    /// The client has read all replies, so its next requests depend on no earlier one.
+    void beginPipeline() { pipelineStarts.set(size()); }
+
+    /// Requires that the stored values agree with all replies, and show a prefix of each pipeline.
+    void checkStored(Map<OwnKey, List<Integer>> values) {
+        values.forEach((key, value) -> check("the final read", key, value, size()));
+        int missing = -1;
+        int firstForbidden = NO_DEPENDENT;
+        for (int number = 0; number < size(); number++) {
+            if (pipelineStarts.get(number)) firstForbidden = NO_DEPENDENT;
+            var write = answered.get(number);
+            var key = write.request.appendsTo();
+            if (key == null) continue;
+            // Only the reply tells about a key that expires.
+            var value = values.get(key);
+            if (value == null && write.effect == Effect.UNKNOWN) continue;
+            boolean hasRun = value == null
+                    ? write.effect == Effect.APPLIED
+                    : value.contains(number);
+            if (hasRun && number >= firstForbidden) {
+                violations.accept("there is a hole: write %d took effect without write %d: %s"
+                        .formatted(number, missing, values));
+            } else if (!hasRun && write.firstDependent.getAsInt() < firstForbidden) {
+                missing = number;
+                firstForbidden = write.firstDependent.getAsInt();
+            }
+        }
     }
 
     /// Checks a value that the next request has read before any write of its own.

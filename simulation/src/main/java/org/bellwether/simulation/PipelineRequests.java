@@ -28,6 +28,8 @@ final class PipelineRequests {
     /// Some leaders need pieces for such an element.
     private static final int LARGE_BYTES = 400;
     private static final Expiry TIME_TO_LIVE = new Expiry.In(500);
+    private static final List<OwnKey> PERSISTENT_KEYS = List.of(OwnKey.FIRST, OwnKey.SECOND,
+            OwnKey.LIST, OwnKey.OTHER_DATABASE);
 
     private final String prefix;
     private final Chance chance;
@@ -67,6 +69,28 @@ final class PipelineRequests {
         };
         nextNumber += requests.size();
         return requests;
+    }
+
+    /// Returns the next request of a pipeline that needs no sequences.
+    List<Request> nextWrite() {
+        var write = append(PERSISTENT_KEYS.get(chance.below(PERSISTENT_KEYS.size())));
+        nextNumber++;
+        return List.of(write);
+    }
+
+    /// Returns a transaction that reads all keys that never expire.
+    Command readOfPersistentKeys() {
+        return new Command.Transaction(List.of(),
+                PERSISTENT_KEYS.stream().map(key -> (Step) read(key).step).toList());
+    }
+
+    /// Returns the values in the result of [#readOfPersistentKeys].
+    static Map<OwnKey, List<Integer>> persistentValuesIn(Result result) {
+        var outcomes = ((Result.Steps) result).outcomes().iterator();
+        var values = new EnumMap<OwnKey, List<Integer>>(OwnKey.class);
+        for (var key : PERSISTENT_KEYS)
+            values.put(key, numbersIn(outcomes.next().orThrow().result()));
+        return values;
     }
 
     /// Returns the last requests, which read every key.

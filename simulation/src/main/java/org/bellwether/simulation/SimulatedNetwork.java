@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.bellwether.api.NodeId;
+import org.bellwether.request.RequestOrder;
 import org.bellwether.transport.BadFrameException;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
@@ -322,6 +323,9 @@ final class SimulatedNetwork {
     void send(SimulatedTransport from, int to, PeerMessage message) {
         var link = links[from.node()][to];
         if (link == null || !link.open || link.from != from) return;
+        if (message instanceof PeerMessage.ForwardReply reply && reply.answers().stream()
+                .anyMatch(answer -> answer.outcome().equals(RequestOrder.DROPPED)))
+            world.counts().count(FaultCounts.Kind.FORWARDS_DROPPED);
         var arriving = interception.instead(from.node(), to, message);
         if (arriving == null) return;
         byte[] bytes = PeerCodec.encode(sometimesCorrupted(arriving)).toBytes();

@@ -144,7 +144,7 @@ public final class Simulation {
                 ? new FailoverClients(world, chance.split(), nodes)
                 : null;
         this.mixedPipelines = has(ClientKind.MIXED_PIPELINES)
-                ? new MixedPipelines(site, chance.split(), nodes)
+                ? new MixedPipelines(site, chance.split(), nodes, has(ClientKind.SHORT_PATIENCE))
                 : null;
         boolean hasTxns = has(ClientKind.TRANSACTIONS);
         this.txnClients = hasTxns ? new TxnClients(world, chance.split(), nodes) : null;
@@ -263,6 +263,11 @@ public final class Simulation {
                 .allMatch(node -> node.servesClients() || !mustMakeProgress(node)));
         pipelines.judge();
         await(deadline, "the values of all pipelines are read", pipelines::isJudged);
+        if (mixedPipelines != null) {
+            mixedPipelines.checkStoredData();
+            await(deadline, "the values of all mixed pipelines are read",
+                    mixedPipelines::isChecked);
+        }
         for (var node : nodes) {
             if (!mustMakeProgress(node)) continue;
             for (var key : workload.activeKeys())

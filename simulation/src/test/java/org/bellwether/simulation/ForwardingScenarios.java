@@ -1,6 +1,8 @@
 package org.bellwether.simulation;
 
 import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitRequest;
 
@@ -29,7 +31,15 @@ final class ForwardingScenarios {
     /// Sequences lose their replies, their forwards and their leader.
     static final Scenario INTERRUPTED_SEQUENCES = repeating("interrupted sequences",
             ForwardingScenarios::interruptSequences).withClients(ClientKind.MIXED_PIPELINES);
+    /// A leader fails forwarded writes, and recovers while later ones of their pipelines wait.
+    static final Scenario FAILED_FORWARDS = Scenario
+            .of("failed forwards", ForwardingScenarios::failForwards)
+            .withClients(ClientKind.MIXED_PIPELINES, ClientKind.SHORT_PATIENCE);
 
+    private static final int STALLS = 20;
+    private static final int BACKLOG_WRITES = 24;
+    /// Several heartbeats, but less than an election timeout.
+    private static final long STALL = 200 * World.MILLI;
     private static final int ROUNDS = 4;
     /// Each client sends several writes in this time.
     private static final long SEVERAL_WRITES = 150 * World.MILLI;
@@ -105,6 +115,24 @@ final class ForwardingScenarios {
         cluster.pass(SEVERAL_WRITES);
         cluster.isolate(leader);
         cluster.awaitLeaderBut(leader);
+    }
+
+    private static void failForwards(ScriptedCluster cluster) {
+        for (int i = 0; i < STALLS; i++) {
+            int leader = cluster.awaitLeader();
+            // The quorum stalls, and uncommitted entries keep further writes in the inbox.
+            cluster.drop((_, to, message) -> to == leader
+                    && message instanceof PeerMessage.Consensus);
+            var value = Bytes.utf8("-".repeat(SimulationPlan.VALUE_BYTES_MAX));
+            for (int write = 0; write < BACKLOG_WRITES; write++) {
+                var _ = cluster.send(leader, new Command.Put(ScriptedCluster.KEY, value));
+            }
+            cluster.pass(STALL);
+            cluster.heal();
+            cluster.pass(2 * SEVERAL_WRITES);
+        }
+        cluster.expect("the leader drops a write behind a failed one",
+                cluster.world.counts().get(FaultCounts.Kind.FORWARDS_DROPPED) > 0);
     }
 
     private static void hideOutcomes(ScriptedCluster cluster) {

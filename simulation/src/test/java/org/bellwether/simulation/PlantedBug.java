@@ -22,6 +22,7 @@ import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.raft.BuggyRaft;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RequestOrder;
 import org.bellwether.transport.Addressee;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +197,18 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                             public boolean checksPredecessors() {
                                 return false;
                             }
+                        })),
+                new PlantedBug("pipeline continues after a failed write",
+                        ForwardingScenarios.FAILED_FORWARDS, "there is a hole",
+                        Wiring.REAL.withRequestOrders(host -> new RequestOrder(host) {
+                            @Override
+                            public void onWriteAnswered(Outcome outcome) {}
+                        })),
+                new PlantedBug("leader ignores failed pipelines",
+                        ForwardingScenarios.FAILED_FORWARDS, "there is a hole",
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public boolean haltsFailedPipelines() { return false; }
                         })),
                 new PlantedBug("no receipt for a write without changes",
                         ForwardingScenarios.LOST_REPLIES, "noticed a failover",

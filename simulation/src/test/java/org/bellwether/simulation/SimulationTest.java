@@ -25,7 +25,7 @@ class SimulationTest {
     private static final List<Scenario> RARE_EVENTS = List.of(ZoneDrill.SCENARIO,
             StorageScenarios.SNAPSHOT_OF_COLLECTIONS, StorageScenarios.FULL_DISKS,
             StorageScenarios.TIED_CHECKSUMS, JobScenarios.NODE_IS_LOST,
-            JobScenarios.PLANNED_RESTART);
+            JobScenarios.PLANNED_RESTART, ForwardingScenarios.FAILED_FORWARDS);
     /// The simulation tests only the events that occur.
     private static final List<FaultCounts.Kind> MUST_OCCUR = List.of(FaultCounts.Kind.ELECTIONS,
             FaultCounts.Kind.CRASHES, FaultCounts.Kind.POWER_LOSSES, FaultCounts.Kind.ALL_DOWN,
@@ -77,7 +77,9 @@ class SimulationTest {
             FaultCounts.Kind.WATCHED_CHANGES, FaultCounts.Kind.LEASES_ENDED,
             FaultCounts.Kind.LEASES_ON_TIME, FaultCounts.Kind.SEQUENCES_COMPLETED,
             FaultCounts.Kind.SEQUENCES_STOPPED, FaultCounts.Kind.SEQUENCES_UNKNOWN,
-            FaultCounts.Kind.SEQUENCES_CHAINED, FaultCounts.Kind.STEPS_DECLINED);
+            FaultCounts.Kind.SEQUENCES_CHAINED, FaultCounts.Kind.STEPS_DECLINED,
+            FaultCounts.Kind.PIPELINES_ENDED, FaultCounts.Kind.PIPELINES_RESUMED,
+            FaultCounts.Kind.PIPELINES_CHECKED, FaultCounts.Kind.FORWARDS_DROPPED);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)

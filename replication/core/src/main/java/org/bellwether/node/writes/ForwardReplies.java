@@ -25,6 +25,7 @@ final class ForwardReplies {
     private static final int FAILED_PIPELINES_MAX = 65_536;
 
     private final NodeContext context;
+    private final WriteSafeguards safeguards;
     private final Map<Origin, List<Answer>> replies = new LinkedHashMap<>();
     private final Map<Origin, List<PeerMessage.ExecutionTime>> times = new LinkedHashMap<>();
     /// The oldest first.
@@ -55,8 +56,9 @@ final class ForwardReplies {
         }
     }
 
-    ForwardReplies(NodeContext context) {
+    ForwardReplies(NodeContext context, WriteSafeguards safeguards) {
         this.context = context;
+        this.safeguards = safeguards;
     }
 
     /// Returns the caller that stands for the client of the other node.
@@ -70,7 +72,7 @@ final class ForwardReplies {
     }
 
     private void fail(long pipelineId) {
-        failedPipelines.add(pipelineId);
+        if (safeguards.haltsFailedPipelines()) failedPipelines.add(pipelineId);
         if (failedPipelines.size() > FAILED_PIPELINES_MAX) failedPipelines.removeFirst();
     }
 

@@ -18,7 +18,7 @@ final class WriteStages {
         appended = new AppendedWrites(inbox, parts.unknown(), leaderAcked);
         unchanged = new UnchangedWrites(parts.context(), parts.storage(), parts.reads(),
                 parts.safeguards(), inbox);
-        replies = new ForwardReplies(parts.context());
+        replies = new ForwardReplies(parts.context(), parts.safeguards());
     }
 
     /// Returns the memory of the writes that this node has executed, and the log has not decided.
