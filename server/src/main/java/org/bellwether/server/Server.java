@@ -176,7 +176,7 @@ public final class Server implements AutoCloseable {
         var memory = new ClientMemory(node.memory());
         ports.values().forEach(port -> port.share(descriptors, memory));
         node.waitForClientsIf(memory::areClientsBehind);
-node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().count() > 0);
+        node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().count() > 0);
         this.metrics = new Metrics(node, loop, BuildVersion.number(), ports,
                 new Metrics.Storage(config.dir(), config.dir().resolve(Tables.FOLDER),
                         () -> folder.storage() instanceof RocksStorage tables

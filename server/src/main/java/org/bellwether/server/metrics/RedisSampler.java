@@ -29,8 +29,10 @@ final class RedisSampler {
         samples.counter("bellwether_redis_slow_commands_total",
                 "Commands that entered the slow log.",
                 clients.slowLog().total());
-        samples.gauge("bellwether_redis_waiting_clients", "Redis clients that wait for admission, or for earlier requests of other clients.", clients.waiting().count());
-var lookups = "Hits and misses of string reads by Redis clients.";
+        samples.gauge("bellwether_redis_waiting_clients",
+                "Redis clients that wait for admission, or for earlier requests of other clients.",
+                clients.waiting().count());
+        var lookups = "Hits and misses of string reads by Redis clients.";
         samples.counter("bellwether_redis_lookups_total", lookups, clients.counters().hits,
                 "result", "hit");
         samples.counter("bellwether_redis_lookups_total", lookups, clients.counters().misses,
@@ -52,7 +54,8 @@ var lookups = "Hits and misses of string reads by Redis clients.";
             samples.counter(name, help, figures.rejected(), "command", command, "outcome",
                     "rejected");
         samples.counter("bellwether_redis_command_seconds_total",
-                "Time from the start of commands to their replies.", figures.latencyMicros() / MICROS,
+                "Time from the start of commands to their replies.",
+                figures.latencyMicros() / MICROS,
                 "command", command);
     }
 

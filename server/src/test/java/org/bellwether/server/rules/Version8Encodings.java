@@ -47,11 +47,15 @@ final class Version8Encodings {
                 reply(new Result.Performed(List.of(FOUND, refused, STEPS), false, true, 10)));
         samples.add("declined step", reply(Result.Performed.NOTHING));
         addReceipts(samples);
-samples.add("forward with callers", new PeerMessage.Forward(9, Addressee.leaderOf(2), 3, Ack.QUORUM, List.of(new byte[] {1}), 8, List.of(new PeerMessage.Forward.Caller(true, 7))));
-samples.add("withdrawal", new PeerMessage.Withdrawal(9, List.of(1, 2)));
-samples.add("execution times", new PeerMessage.ExecutionTimes(9, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
-samples.add("health with waiting clients", new PeerMessage.Health(1, false, false, true));
-return samples.entries();
+        samples.add("forward with callers",
+                new PeerMessage.Forward(9, Addressee.leaderOf(2), 3, Ack.QUORUM,
+                        List.of(new byte[]{1}), 8,
+                        List.of(new PeerMessage.Forward.Caller(true, 7))));
+        samples.add("withdrawal", new PeerMessage.Withdrawal(9, List.of(1, 2)));
+        samples.add("execution times",
+                new PeerMessage.ExecutionTimes(9, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
+        samples.add("health with waiting clients", new PeerMessage.Health(1, false, false, true));
+        return samples.entries();
     }
 
     private static void addReceipts(EncodingSamples samples) {

@@ -13,8 +13,10 @@ final class Admission {
     static final long WINDOW_NANOS = Duration.ofMillis(50).toNanos();
     /// The cost of a request beside its execution. It limits the number of quick ones.
     static final long REQUEST_NANOS = 5_000;
+    /// The cost of replicating and storing a byte of a request.
+    static final long BYTE_NANOS = 20;
     /// Smaller batches would cost throughput.
-    private static final long SHARE_NANOS_MIN = 16 * REQUEST_NANOS;
+    private static final long SHARE_NANOS_MIN = 32 * REQUEST_NANOS;
 
     /// The times of all clients, for a command that is new to a connection.
     final CostEstimates estimates = new CostEstimates(512);

@@ -48,7 +48,7 @@ public final class AdmissionShare {
     }
 
     private long costOf(RespRequest request) {
-        return Admission.REQUEST_NANOS
+        return Admission.REQUEST_NANOS + Admission.BYTE_NANOS * request.bytes()
                 + (request.isExec() ? nanosOfTransaction(request) : nanosOf(request));
     }
 

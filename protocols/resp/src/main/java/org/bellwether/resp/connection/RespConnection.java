@@ -74,6 +74,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private boolean active;
     /// Whether no request follows the pending ones.
     private boolean ending;
+    /// Whether the last `MULTI` that has arrived lacks its end.
+    private boolean isReceivingTransaction;
+    private boolean endsAfterTransaction;
     private boolean closed;
     /// Whether the written replies wait until other nodes know this client's subscriptions.
     private boolean holdsReplies;
@@ -251,6 +254,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         } else {
             pending.enqueue(request);
         }
+        if (request.is(ServedCommand.Trait.NEVER_QUEUED) && !request.name().endsWith("watch"))
+            isReceivingTransaction = request.name().equals("multi");
+        if (endsAfterTransaction && !isReceivingTransaction) endInput();
     }
 
     private boolean mayStart(@Nullable RespRequest next) {
@@ -534,8 +540,15 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         var _ = channel().close();
     }
 
-    /// Closes the connection after the replies to all requests received so far.
+    /// Closes the connection after the replies to all requests received so far. A transaction may
+    /// arrive completely first, because Lettuce would resend its rest without the `MULTI`.
     void dismiss() {
+        endsAfterTransaction = isReceivingTransaction;
+        if (!endsAfterTransaction) endInput();
+    }
+
+    private void endInput() {
+        endsAfterTransaction = false;
         leaveBatch();
         ending = true;
         gracefulClose.expectInput();
@@ -586,6 +599,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// @param idleTimeout zero for none
     void closeIfStale(long nowNanos, Duration idleTimeout) {
         if (blocking.isBlocked() && !socket().isReading()) activate();
+        if (endsAfterTransaction && pending.isEmpty()
+                && nowNanos - timeouts.lastReadNanos() > GracefulClose.QUIET.toNanos())
+            endInput();
         if (timeouts.isExceeded(nowNanos, idleTimeout)) close();
     }
 
