@@ -180,7 +180,9 @@ class BusyClusterTest {
         admin.say("RPUSH jobs 1");
         var script = occupyLeader();
         for (var node : ports.leaderAndReplica())
-            ports.connect(node).lines("INCR done; LPOP jobs").close();
+            for (var pop : List.of("INCR done; LPOP jobs", "BLPOP jobs 0",
+                    "MULTI; LPOP jobs; EXEC"))
+                ports.connect(node).lines(pop).endOutput();
 
         assertError("ERR", script.read());
         assertEquals("1", admin.say("LPOP jobs"));

@@ -11,6 +11,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
@@ -88,7 +89,7 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
 
     @Override
     public void write(RequestId.BlockedPop id, Command command, Duration timeout,
-            Consumer<Outcome> reply) {
+            PatientCaller reply) {
         store.write(command, timeout, reply);
     }
 

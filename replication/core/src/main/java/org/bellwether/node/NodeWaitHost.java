@@ -93,10 +93,9 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
 
     @Override
     public void write(RequestId.BlockedPop id, Command command, Duration timeout,
-            Consumer<Outcome> reply) {
+            PatientCaller reply) {
         long term = Objects.requireNonNull(context.raft(), "the node leads").term();
-        writes.addAccepted(id, term, command, deadlines.nanosAfter(timeout),
-                PatientCaller.of(timeout.toNanos(), reply));
+        writes.addAccepted(id, term, command, deadlines.nanosAfter(timeout), reply);
     }
 
     @Override

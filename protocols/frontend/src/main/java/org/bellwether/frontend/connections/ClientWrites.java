@@ -122,7 +122,7 @@ public final class ClientWrites {
         onReleased.run();
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 

@@ -96,20 +96,21 @@ public final class SettingsChange {
             return;
         }
         attempts++;
-        store.write(new Command.SetSecurity(next), Ack.QUORUM, timeLeft(), outcome -> {
-            boolean isConflict = outcome instanceof Outcome.Refused(Refusal.Conflict _);
-            if (isConflict || outcome instanceof Outcome.Applied) {
-                catchUp(_ -> {
-                    if (isConflict && store.security().version() > before.version()
-                            && attempts < ATTEMPTS_MAX)
-                        attempt();
-                    else
+        store.write(new Command.SetSecurity(next), Ack.QUORUM, timeLeft(),
+                PatientCaller.like(done, outcome -> {
+                    boolean isConflict = outcome instanceof Outcome.Refused(Refusal.Conflict _);
+                    if (isConflict || outcome instanceof Outcome.Applied) {
+                        catchUp(_ -> {
+                            if (isConflict && store.security().version() > before.version()
+                                    && attempts < ATTEMPTS_MAX)
+                                attempt();
+                            else
+                                done.accept(outcome);
+                        });
+                    } else {
                         done.accept(outcome);
-                });
-            } else {
-                done.accept(outcome);
-            }
-        });
+                    }
+                }));
     }
 
     private void refuse(Refusal why) {

@@ -117,11 +117,11 @@ public final class UserStore implements KeyValueStore {
             store.write(command, ack, timeout, reply);
             return;
         }
-        store.write(command, ack, timeout, outcome -> {
+        store.write(command, ack, timeout, PatientCaller.like(reply, outcome -> {
             for (var each : AuditedChange.of(change, before))
                 record(each.action(), each.detail(), AuditRecord.resultOf(outcome));
             reply.accept(outcome);
-        });
+        }));
     }
 
     /// Changes settings of the cluster. The front end has checked that the client may.

@@ -177,14 +177,15 @@ final class ConnectionStore implements RequestOrder.Host {
 
     void onWrite(RespRequest request) { if (isPop(request)) lastPop = request; }
 
-    private boolean isPop(RespRequest request) {
-        return QueueRole.of(request.name()).isPop() || connection.pops().isPoppingScript(request);
+    boolean isPop(RespRequest request) {
+        return QueueRole.of(request.name()).isPop() || connection.pops().isPoppingScript(request)
+                || request.isPoppingExec();
     }
 
     /// If the client has left, the first reply resets its connection, which drops the commands that
     /// the store does not have yet. Before a pop, that is wanted.
     boolean delaysReplies(boolean hasUnstarted) {
-        return writes.hasInputEnded() && !isWorker
+        return writes.hasInputEnded() && !isWorker && !quota.hasLargeReplies()
                 && (hasUnstarted || order.hasRequestsToStart());
     }
 
@@ -197,7 +198,9 @@ final class ConnectionStore implements RequestOrder.Host {
     /// makes the latter reset the connection.
     private boolean wouldLoseJob(@Nullable RespRequest pop) {
         if (pop == null || pop.isAnswered() || !isPop(pop)) return false;
-        long seenNanos = Math.max(pop.arrivedNanos(), repliedNanos);
+        long seenNanos = writes.isClosed()
+                ? pop.arrivedNanos()
+                : Math.max(pop.arrivedNanos(), repliedNanos);
         long waitedNanos = System.nanoTime() - seenNanos;
         return waitedNanos > (writes.hasGivenUp(seenNanos)
                 ? GracefulClose.QUIET.toNanos()

@@ -543,13 +543,13 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// Closes the connection after the replies to all requests received so far. A transaction may
     /// arrive completely first, because Lettuce would resend its rest without the `MULTI`.
     void dismiss() {
+        leaveBatch();
         endsAfterTransaction = isReceivingTransaction;
         if (!endsAfterTransaction) endInput();
     }
 
     private void endInput() {
         endsAfterTransaction = false;
-        leaveBatch();
         ending = true;
         gracefulClose.expectInput();
         activate();
@@ -599,7 +599,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// @param idleTimeout zero for none
     void closeIfStale(long nowNanos, Duration idleTimeout) {
         if (blocking.isBlocked() && !socket().isReading()) activate();
-        if (endsAfterTransaction && pending.isEmpty()
+        if (endsAfterTransaction && pending.isEmpty() && socket().isReading()
                 && nowNanos - timeouts.lastReadNanos() > GracefulClose.QUIET.toNanos())
             endInput();
         if (timeouts.isExceeded(nowNanos, idleTimeout)) close();

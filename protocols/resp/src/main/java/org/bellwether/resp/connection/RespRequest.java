@@ -67,6 +67,7 @@ public final class RespRequest implements Consumer<Outcome> {
     /// A later `SELECT` changes that of the session before the reply is written.
     private int database;
     private boolean isWritingExec;
+    private boolean isPoppingExec;
     private boolean mute;
     private long arrivedNanos;
     private long startedNanos;
@@ -531,7 +532,12 @@ public final class RespRequest implements Consumer<Outcome> {
         return isWritingExec;
     }
 
+    /// Whether this is a started `EXEC` with a pop among its commands.
+    boolean isPoppingExec() { return isPoppingExec; }
+
     void onStarting() {
+        isPoppingExec = isExec
+                && session().multi().queued().stream().anyMatch(connection.store()::isPop);
         isWritingExec = isExec && ClientPause.writes(session().multi());
         database = session().database();
         mute = session().replies().isMute();

@@ -81,14 +81,12 @@ public final class SentForward extends SentRequest {
         }
     }
 
-    /// Returns the indexes of the writes whose patient callers have been cancelled since the last call.
-    List<Integer> takeCancelled() {
+    /// Returns the indexes of the writes whose patient callers are cancelled.
+    List<Integer> cancelled() {
         var indexes = new ArrayList<Integer>(0);
         for (int i = 0; i < callers.size(); i++) {
             var write = callers.get(i);
-            if (write.isWithdrawn || !write.isPatient() || !write.isCancelled(false)) continue;
-            write.isWithdrawn = true;
-            indexes.add(i);
+            if (write.isPatient() && write.isCancelled(false)) indexes.add(i);
         }
         return indexes;
     }

@@ -11,6 +11,8 @@ import java.util.Deque;
 final class CatchUpHold {
     /// The lag is known to this fraction of its limit.
     private static final int MARKS_PER_LIMIT = 16;
+    /// A nearly full disk keeps only a small hold, whose size must be known.
+    private static final long MARK_BYTES_MAX = 1 << 20;
 
     private final long lagBytesMax;
     /// The marks that the receiver has yet to reach.
@@ -44,7 +46,8 @@ final class CatchUpHold {
             reached = ahead.removeFirst();
         long limit = lagBytesMax + snapshotBytes;
         var last = ahead.isEmpty() ? reached : ahead.getLast();
-        if (applied.bytes - last.bytes > limit / MARKS_PER_LIMIT) ahead.addLast(applied);
+        if (applied.bytes - last.bytes > Math.min(limit / MARKS_PER_LIMIT, MARK_BYTES_MAX))
+            ahead.addLast(applied);
         return applied.bytes - reached.bytes <= limit;
     }
 

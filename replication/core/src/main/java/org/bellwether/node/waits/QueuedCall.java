@@ -39,6 +39,8 @@ final class QueuedCall implements Comparable<QueuedCall> {
     boolean isNew;
     /// Whether the call has accepted early, without an offer, and the leader has not replied.
     boolean hasAcceptedEarly;
+    /// Whether its client has stopped waiting. Its write is then dropped, unless it has run.
+    boolean hasLeft;
     /// One for each key; empty until the leader has looked at the keys.
     List<KeyQueue> queues = List.of();
     /// Null unless the call is offered, accepted or running.

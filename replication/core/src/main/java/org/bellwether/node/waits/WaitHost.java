@@ -7,6 +7,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
@@ -47,7 +48,7 @@ public interface WaitHost {
 
     /// Adds a write that this leader performs in its current term or never,
     /// also while the node accepts no more from its own clients.
-    void write(RequestId.BlockedPop id, Command command, Duration timeout, Consumer<Outcome> reply);
+    void write(RequestId.BlockedPop id, Command command, Duration timeout, PatientCaller reply);
 
     /// See [org.bellwether.api.KeyValueStore#read].
     void read(Read read, Consistency consistency, Duration timeout, Consumer<Outcome> reply);

@@ -16,6 +16,7 @@ import java.util.function.LongSupplier;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.WaitingCall;
@@ -111,6 +112,7 @@ final class WaitQueues {
     }
 
     void leave(QueuedCall call) {
+        call.hasLeft = true;
         if (call.state == State.RUNNING) return;
         rejectAcceptance(call);
         call.session.calls.remove(call.id);
@@ -343,13 +345,24 @@ final class WaitQueues {
             var id = new RequestId.BlockedPop(call.session.node, call.session.id, call.id,
                     call.session.wantsReceipts);
             host.write(id, call.reservation().call().asCommand(), Limits.WAIT_LEADER_TIMEOUT,
-                    outcome -> onOutcome(call, outcome));
+                    new PopCaller(this, call));
         }
+    }
+
+    private record PopCaller(WaitQueues queues, QueuedCall call) implements PatientCaller {
+        @Override
+        public long patienceNanos() { return Limits.WAIT_LEADER_TIMEOUT.toNanos(); }
+
+        @Override
+        public boolean isCancelled(boolean isRepeat) { return call.hasLeft; }
+
+        @Override
+        public void accept(Outcome outcome) { queues.onOutcome(call, outcome); }
     }
 
     private void onOutcome(QueuedCall call, Outcome outcome) {
         var last = finalOutcome(call, outcome);
-        if (last == null && !call.session.isDropped) {
+        if (last == null && !call.session.isDropped && !call.hasLeft) {
             call.isNew &= !(outcome instanceof Outcome.Applied);
             requeue(call);
             return;
@@ -373,7 +386,8 @@ final class WaitQueues {
     private @Nullable Outcome finalOutcome(QueuedCall call, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Applied(Result.Absent _, var _),Outcome.NotLeader _ -> null;
-            case Outcome.Overloaded(var cause, var _) -> cause == Busy.FULL ? outcome : null;
+            case Outcome.Overloaded(var cause, var _) ->
+                cause == Busy.FULL && !call.hasLeft ? outcome : null;
             case Outcome.Refused(var why) -> call.isNew ? outcome : afterWaiting(call, why);
             case Outcome.Applied _, Outcome.Accepted _, Outcome.Unknown _ -> outcome;
         };

@@ -1,5 +1,6 @@
 package org.bellwether.node.waits;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// each acceptance. So a call that has not accepted has taken nothing, whatever happens to the
 /// leader, and can enter the queues of the next one.
 final class WaitingPops {
+    private static final Duration EARLY_ACCEPTANCE_TIME = Duration.ofSeconds(1);
+
     private final WaitParts parts;
     private final WaitRegistry registry;
     private final WaitTurn turn;
@@ -87,6 +90,11 @@ final class WaitingPops {
         } else if (!pop.isEntering) {
             // The acceptance may still wait for those of older calls.
             leave(pop);
+        } else {
+            // A client that has closed only its sending side gets an element that is there, unless
+            // the leader is busy.
+            parts.loop().schedule(EARLY_ACCEPTANCE_TIME,
+                    () -> { if (!pop.isAnswered()) leave(pop); });
         }
     }
 
