@@ -10,7 +10,7 @@ import {html, Problem, Table, useLoaded} from './view.js';
  */
 let Queue;
 
-/** @typedef {{all: boolean, prefixes: !Array<string>, exclude: !Array<string>, kept_pops: number}} */
+/** @typedef {{all: boolean, auto: boolean, prefixes: !Array<string>, exclude: !Array<string>, kept_pops: number}} */
 let Redelivery;
 
 /**
@@ -55,10 +55,11 @@ function cellsOf(queue, stepMillis) {
 }
 
 /** @param {!Redelivery} props @return {*} */
-function Coverage({all, prefixes, exclude, kept_pops}) {
-  if (!all && prefixes.length === 0) return html`<p class="quiet">Redelivery is off.</p>`;
+function Coverage({all, auto, prefixes, exclude, kept_pops}) {
+  if (!all && !auto && prefixes.length === 0) return html`<p class="quiet">Redelivery is off.</p>`;
   const listed = words => html`<span class="data">${words.join(' ')}</span>`;
-  return html`<p class="quiet">Redelivery is on for ${all ? 'all queues' : listed(prefixes)}${
+  return html`<p class="quiet">Redelivery is on for ${all ? 'all queues' : html`${auto && 'known libraries and blocking pops'}${
+    auto && prefixes.length > 0 && ', and for '}${listed(prefixes)}`}${
     exclude.length > 0 && html`, except ${listed(exclude)}`} · ${counted(kept_pops, 'pop')} awaiting confirmation</p>`;
 }
 
@@ -72,7 +73,8 @@ export function Queues() {
       <h2>Queues <span class="quiet">counted since the last change of leader</span></h2>
       <${Problem} text=${loaded.error} />
       ${atRisk.length > 0 && html`<p>A node failure can lose jobs of ${counted(atRisk.length, 'busy queue')}.
-        ${atRisk.some(queue => !queue.covered) && html` To protect them, run <code>bell config redeliver-all yes</code>.`}
+        ${atRisk.some(queue => !queue.covered) && html` To protect them, ${report.redelivery && report.redelivery.auto ?
+          html`add them to <code>redeliver-prefixes</code>` : html`run <code>bell config redeliver-auto yes</code>`}.`}
         ${report.needs_upgrade ? html` First finish the upgrade with <code>bell upgrade</code>.` :
           atRisk.some(queue => queue.covered) && ' Redelivery cannot keep a pop that also writes another key or exceeds a limit.'}</p>`}
       ${report && html`

@@ -50,10 +50,14 @@ public enum Setting {
     /// The oldest server that must load the snapshots sent to `redis-cli --rdb` and to Redis
     /// replicas: one of [#RDB_FORMATS].
     RDB_FORMAT("redis-7.0", Setting::rdbFormat),
-    /// Whether the jobs of all queues are redelivered if a node fails: `yes` or `no`.
+    /// Whether pops from all lists and sorted sets are redelivered if a node fails, also if they
+    /// hold no jobs: `yes` or `no`.
     REDELIVER_ALL("no", Setting::yesOrNo),
-    /// Key prefixes that never get redelivery, separated by spaces. They override `redeliver-all`
-    /// and `redeliver-prefixes`.
+    /// Whether the jobs of known libraries, and blocking pops from lists, are redelivered if a node
+    /// fails: `yes` or `no`.
+    REDELIVER_AUTO("no", Setting::yesOrNo),
+    /// Key prefixes that never get redelivery, separated by spaces. They override the other
+    /// settings for redelivery.
     REDELIVER_EXCLUDE("", PrefixList::normalize),
     /// Key prefixes of the queues that get redelivery without `redeliver-all`, separated by spaces;
     /// empty for none.

@@ -10,7 +10,7 @@ import org.bellwether.frontend.security.Permission;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.exchange.ProblemResponse;
-import org.bellwether.machine.keyspace.QueuePrefixes;
+import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.node.Node;
 import org.bellwether.node.queues.QueueFigures;
 import org.bellwether.node.queues.QueueFigures.Protection;
@@ -41,10 +41,10 @@ final class QueuesRoute {
     }
 
     private JsonObject describe(QueueReport.Listed report, Access access) {
-        var settings = QueuePrefixes.of(node.store().settings());
+        var settings = RedeliveryScope.of(node.store().settings());
         var queues = report.queues().stream()
                 .filter(queue -> access.allows(Permission.READ, queue.key())).sorted(ORDER)
-                .map(queue -> describe(queue).with("covered", settings.cover(queue.key())))
+                .map(queue -> describe(queue).with("covered", settings.covers(queue.key()) || queue.protection() == Protection.REDELIVERY))
                 .toList();
         boolean readsAllKeys = access.allowsAll(Permission.READ, Bytes.EMPTY);
         boolean needsUpgrade = node.store().cluster().rules().version() < RulesVersion.V7;
@@ -71,7 +71,8 @@ final class QueuesRoute {
 
     private JsonObject redelivery() {
         var settings = node.store().settings();
-        return new JsonObject().with("all", QueuePrefixes.of(settings).coversAll())
+        return new JsonObject().with("all", RedeliveryScope.of(settings).coversAll())
+.with("auto", settings.isOn(Setting.REDELIVER_AUTO))
                 .with("prefixes", settings.list(Setting.REDELIVER_PREFIXES))
                 .with("exclude", settings.list(Setting.REDELIVER_EXCLUDE))
                 .with("kept_pops", node.redelivery().figures().keptPops());

@@ -23,12 +23,13 @@ import org.bellwether.api.StoreCall;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.node.Node;
 import org.bellwether.node.redelivery.PopDelivery;
 import org.bellwether.node.redelivery.Recipient;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.PopTracker.TrackedPop;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -233,7 +234,7 @@ final class JobClients {
             recipient.onNextPop(false);
             var delivery = isOver || host == stopping || !node.redelivery().covers(call)
                     ? null
-                    : recipient.begin();
+                    : recipient.begin(PopTracker.Risk.DROPS_JOBS);
             if (delivery == null) {
                 close();
                 return;

@@ -11,13 +11,14 @@ import java.util.function.ObjIntConsumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.WaitingCall;
-import org.bellwether.redis.RedisCommands;
-import org.bellwether.node.Node;
-import org.bellwether.node.redelivery.Recipient;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
-import org.bellwether.request.PopTracker.TrackedPop;
+import org.bellwether.api.WaitingCall;
+import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.PopTracker.TrackedPop;
+import org.bellwether.node.Node;
+import org.bellwether.node.redelivery.Recipient;
+import org.bellwether.redis.RedisCommands;
 import org.junit.jupiter.api.Test;
 
 /// Which writes share a log entry, and with it a sync on each node. All times are virtual.
@@ -85,7 +86,7 @@ class BatchingTest {
                 return;
             }
             recipient.onNextPop(false);
-            var delivery = Objects.requireNonNull(recipient.begin());
+            var delivery = Objects.requireNonNull(recipient.begin(PopTracker.Risk.NONE));
             var call = delivery.keeping(RedisCommands.call("BRPOP", "jobs", "0"));
             node.store().await(new WaitingCall(0, call), Consistency.LINEARIZABLE, outcome -> {
                 if (delivery.answered(outcome, TrackedPop::bytesOfPop)) delivery.sent();

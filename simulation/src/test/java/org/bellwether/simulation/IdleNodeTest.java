@@ -20,6 +20,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.jobs.PopTracker;
 import org.bellwether.raft.Message;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.transport.PeerMessage;
@@ -48,7 +49,7 @@ class IdleNodeTest {
             cluster.write(leader, new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, "jobs")));
             var outcome = new CompletableFuture<Outcome>();
             cluster.node(leader).onLoop(node -> {
-                var delivery = Objects.requireNonNull(node.redelivery().newRecipient().begin());
+                var delivery = Objects.requireNonNull(node.redelivery().newRecipient().begin(PopTracker.Risk.NONE));
                 var call = delivery.keeping(RedisCommands.call("BRPOP", "jobs", "3"));
                 node.store().await(new WaitingCall(0, call), Consistency.LINEARIZABLE,
                         outcome::complete);

@@ -269,7 +269,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
-                            public boolean returnsAtClose(boolean hasFailure) {
+                            public boolean requeuesAtClose(boolean isAtRisk) {
                                 return false;
                             }
                         })),
@@ -277,7 +277,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         "has run twice",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
-                            public boolean returnsAtClose(boolean hasFailure) {
+                            public boolean requeuesAtClose(boolean isAtRisk) {
                                 return true;
                             }
                         })),
@@ -285,7 +285,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         JobScenarios.OWN_NODE_CRASHES, "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
-                            public boolean returnsOwn(boolean isKnown) {
+                            public boolean requeuesOwn(boolean isKnown) {
                                 return false;
                             }
                         })),
@@ -293,7 +293,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
-                            public boolean returnsForeign(@Nullable Duration silence,
+                            public boolean requeuesForeign(@Nullable Duration silence,
                                     Duration age) {
                                 return false;
                             }
@@ -302,7 +302,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         JobScenarios.PLANNED_RESTART, "has run twice",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
-                            public boolean returnsForeign(@Nullable Duration silence,
+                            public boolean requeuesForeign(@Nullable Duration silence,
                                     Duration age) {
                                 return true;
                             }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
@@ -18,11 +19,12 @@ import picocli.CommandLine.Option;
 
 @Command(name = "queues", description = {
         "Shows job queues, their workers and their protection.",
-        "A list, sorted set or stream appears once a worker takes from it. You see the queues whose keys you may read."})
+        "A list, sorted set or stream appears once a worker takes from it, or a known library adds a job. You see the queues whose keys you may read."})
 public final class QueuesCommand implements Runnable {
     static final String PATH = "/v1/queues";
     private static final int WARNING_NAMES_MAX = 5;
-    private static final String ADVICE = "`bell config redeliver-all yes` turns on redelivery";
+    /// These characters need no escape in a shell, and may stand in a list of prefixes.
+private static final String PLAIN_PREFIXES = "[\\w:./@+= -]+";
 
     @Option(names = "--json", description = "Print the JSON response of `GET /v1/queues`.")
     private boolean json;
@@ -74,21 +76,33 @@ public final class QueuesCommand implements Runnable {
     /// Names the busiest queues that could lose jobs, if the report has any.
     static void warnOfRisk(Map<?, ?> report) {
         if (Boolean.TRUE.equals(report.get("needs_upgrade"))) {
-            warnOfRisk(report, false, "after `bell upgrade`, " + ADVICE);
+            warnOfRisk(report, false, "after `bell upgrade`, " + advice(report));
             warnOfRisk(report, true, "until `bell upgrade`, redelivery keeps only plain list pops");
         } else {
-            warnOfRisk(report, false, ADVICE);
+            warnOfRisk(report, false, advice(report));
             warnOfRisk(report, true, "redelivery is on, but cannot keep a pop that also writes"
                     + " another key or exceeds a limit (see docs/redelivery.md)");
         }
     }
 
-    private static void warnOfRisk(Map<?, ?> report, boolean isCovered, String advice) {
-        var names = NodeJson.objects(report, "queues").stream()
+    private static String advice(Map<?, ?> report) {
+if (!(report.get("redelivery") instanceof Map<?, ?> settings)) return "an administrator can turn on redelivery (see docs/redelivery.md)";
+if (Boolean.FALSE.equals(settings.get("auto"))) return "`bell config redeliver-auto yes` turns on redelivery";
+var names = namesAtRisk(report, false).stream().limit(WARNING_NAMES_MAX).map(name -> name.contains(" ") ? "?" : name);
+var present = settings.get("prefixes") instanceof List<?> all ? all : List.of();
+var prefixes = Stream.concat(present.stream().map(String::valueOf), names).collect(Collectors.joining(" "));
+return (prefixes.matches(PLAIN_PREFIXES) ? "`bell config redeliver-prefixes \"" + prefixes + "\"` turns on redelivery" : "add their prefixes to the setting redeliver-prefixes")
++ ". Add keys without jobs to redeliver-exclude instead"; }
+
+private static List<String> namesAtRisk(Map<?, ?> report, boolean isCovered) {
+return NodeJson.objects(report, "queues").stream()
                 .filter(queue -> Boolean.TRUE.equals(queue.get("at_risk")))
                 .filter(queue -> Boolean.TRUE.equals(queue.get("covered")) == isCovered)
                 .sorted(Comparator.comparingDouble(QueuesCommand::popsPerSecond).reversed())
-                .map(Cells::key).distinct().toList();
+                .map(Cells::key).distinct().toList(); }
+
+private static void warnOfRisk(Map<?, ?> report, boolean isCovered, String advice) {
+var names = namesAtRisk(report, isCovered);
         if (names.isEmpty()) return;
         int more = names.size() - WARNING_NAMES_MAX;
         System.out.println("warning: a node failure can lose jobs of "

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.cli.options.ArchiveOptions;
@@ -98,7 +99,9 @@ final class BootstrapOptions {
         declaration().settings().forEach((setting, value) -> {
             if (value.equals(setting.defaultValue())) values.remove(setting.word());
         });
-        return new Settings(values);
+        // A file for release 0.4.0 turns redelivery off, or limits it to prefixes, in this way.
+if ("no".equals(declaration().settings().get(Setting.REDELIVER_ALL)) && !declaration().settings().containsKey(Setting.REDELIVER_AUTO)) values.remove(Setting.REDELIVER_AUTO.word());
+return new Settings(values);
     }
 
     void watchClusterFile(Server server) {

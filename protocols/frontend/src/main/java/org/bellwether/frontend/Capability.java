@@ -37,7 +37,9 @@ public enum Capability {
     /// A transaction can list keys.
     SCANS_IN_TRANSACTIONS,
     /// The reads and writes of a connection can share a commit.
-    SEQUENCES;
+    SEQUENCES,
+    /// A push cancels the kept element that its connection has popped.
+    PUSH_BACK;
 
     public boolean isIn(KeyValueStore cluster) {
         return switch (this) {
@@ -49,7 +51,7 @@ public enum Capability {
                 cluster.cluster().rules().version() >= RulesVersion.V6;
             case STRICT_WATCHES, SCANS_IN_TRANSACTIONS ->
                 cluster.cluster().rules().version() >= RulesVersion.V7;
-            case SEQUENCES -> cluster.cluster().rules().version() >= RulesVersion.V8;
+            case SEQUENCES, PUSH_BACK -> cluster.cluster().rules().version() >= RulesVersion.V8;
         };
     }
 

@@ -21,8 +21,9 @@ import org.bellwether.api.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Read;
-import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.jobs.PopTracker;
 import org.bellwether.node.LocalCluster;
+import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.request.RulesVersion;
@@ -231,7 +232,8 @@ class SeveralNodesTest {
     void aStopWaitsForNoProgramThatBeginsWhileTheQuorumEnds() throws Exception {
         pushJob();
         beginToEndQuorum();
-        replica.loop.execute(() -> replica.node.redelivery().newRecipient().begin());
+        replica.loop.execute(
+                () -> replica.node.redelivery().newRecipient().begin(PopTracker.Risk.NONE));
         prepareToStop(replica, Duration.ofDays(1));
     }
 

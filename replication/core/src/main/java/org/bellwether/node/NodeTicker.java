@@ -102,7 +102,7 @@ final class NodeTicker {
         }
         wiring.disk.onHeartbeat(raft, now);
         // A proxy cuts the connections to a node that is not ready, with the jobs that they carry.
-        if (wiring.disk.isStalled(now)) wiring.redelivery.failures().noteFailure();
+        if (wiring.disk.isStalled(now)) wiring.redelivery.failures().noteOwnFailure();
         wiring.logWriter.tick(now, DISK_RETRY);
         if (wiring.shutdown.mustStop(wiring.cluster.wasRemoved())) {
             wiring.context.fail(new RemovedException(parts.settings().self()));

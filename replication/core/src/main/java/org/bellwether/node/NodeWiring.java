@@ -175,7 +175,7 @@ final class NodeWiring {
                         limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait));
         this.progress = new QuorumProgress(parts, this);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events, node);
-        this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context,
+        this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context, events,
                 local.machine(), replaceable.redelivery(), views::node, views::cluster,
                 (command, reply) -> writes.add(command, Ack.QUORUM,
                         deadlines.nanosAfter(Limits.WAIT_LEADER_TIMEOUT),
@@ -207,7 +207,8 @@ final class NodeWiring {
     PeerReceiver newReceiver(RaftDriver driver) {
         return new PeerReceiver(settings.self(), context, timer, driver, cluster, writes,
                 maintenance, terms, time, broadcast, waits, sender, assembler, heaps,
-                parts.state().machine(), queues, redelivery.failures(), redelivery.stops());
+                parts.state().machine(), queues, redelivery.failures(), redelivery.stops(),
+                redelivery.reports());
     }
 
     void countMemory(RaftDriver driver) {

@@ -11,6 +11,7 @@ import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.queues.QueueMonitor;
 import org.bellwether.node.redelivery.FailureWatch;
 import org.bellwether.node.redelivery.PlannedStops;
+import org.bellwether.node.redelivery.ReturnReports;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
@@ -27,7 +28,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
         ClusterTime time, Broadcast broadcast, Waits waits, PeerSender sender,
         MessageAssembler assembler, MemberHeaps heaps, Machine machine,
         QueueMonitor queues, FailureWatch failures,
-        PlannedStops stops) implements Transport.Receiver {
+        PlannedStops stops, ReturnReports returns) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
@@ -70,6 +71,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.LinkRenewed _ -> {
                 }
                 case PeerMessage.PlannedStop stop -> stops.received(from, stop);
+                case PeerMessage.JobsReturned report -> returns.record(report);
                 case PeerMessage.Stopping _ -> failures.stops(from);
                 case PeerMessage.RequestDropped _ -> failures.noteFailure();
                 case PeerMessage.Strained _ -> driver.strain().warnedBy(driver.raft(), from);

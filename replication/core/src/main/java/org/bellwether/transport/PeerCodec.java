@@ -73,6 +73,7 @@ public final class PeerCodec {
     static final int PONG = 67;
     static final int EXECUTION_TIMES = 68;
     static final int WITHDRAWAL = 69;
+    static final int JOBS_RETURNED = 70;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -183,6 +184,8 @@ public final class PeerCodec {
                 finish(begin(64).u8(PONG).i64(tick).i32(vitals.votersReached())
                         .i32(vitals.roundTripTicks()).i32(vitals.fastestSyncMillis())
                         .i32(vitals.medianSyncMillis()), List.of());
+            case PeerMessage.JobsReturned(var node, var text) ->
+                finish(begin(256).u8(JOBS_RETURNED).node(node).text(text), List.of());
             case PeerMessage.CorruptionReport(var whose) ->
                 finish(begin(32).u8(CORRUPTION_REPORT).node(whose), List.of());
             case PeerMessage.WaitRequests requests ->
@@ -356,6 +359,7 @@ public final class PeerCodec {
                             ? List.of()
                             : in.list(CALLER_BYTES, "callers",
                                     () -> new PeerMessage.Forward.Caller(in.bool(), in.i64())));
+            case JOBS_RETURNED -> new PeerMessage.JobsReturned(in.node(), in.text());
             case WITHDRAWAL ->
                 new PeerMessage.Withdrawal(in.i64(), in.list(Integer.BYTES, "indexes", in::i32));
             case EXECUTION_TIMES ->

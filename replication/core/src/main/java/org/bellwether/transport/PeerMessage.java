@@ -245,6 +245,11 @@ public sealed interface PeerMessage {
     /// version 7 of the rules.
     record PlannedStop(boolean isConsent) implements PeerMessage {}
 
+    /// An event of redelivery, for the log of each node. Sent only under version 8 of the rules.
+    ///
+    /// @param node whose clients had popped the jobs
+    record JobsReturned(NodeId node, String text) implements PeerMessage {}
+
     /// The sender is about to stop as planned. Sent only under version 6 of the rules.
     record Stopping() implements PeerMessage {}
 

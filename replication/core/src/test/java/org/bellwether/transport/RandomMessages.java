@@ -115,6 +115,7 @@ final class RandomMessages {
                 List.of(new PeerMessage.ExecutionTime(random.nextInt(9), random.nextInt(1_024),
                         random.nextInt(60_000)))));
         all.add(new PeerMessage.Withdrawal(random.nextLong(), List.of(random.nextInt(9))));
+        all.add(new PeerMessage.JobsReturned(new NodeId(new UUID(1, random.nextLong())), "jobs"));
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.Stopping());
         all.add(new PeerMessage.LinkRenewed());

@@ -21,7 +21,6 @@ import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.QueueRole;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.BadFrameException;
 
@@ -125,7 +124,7 @@ final class Version6Recorder {
 
     private void call(String line) {
         var call = RedisCommands.call(line.split(" ", -1));
-        if (QueueRole.of(call.signature().redisName()).isPop()) {
+        if (call.signature().name().matches("B?([LR]POP|[LZ]MPOP|ZPOPM..)")) {
             unreleased.addFirst(new PopId(NODE, pops++));
             call = KeepingPop.of(call, unreleased.getFirst());
         }

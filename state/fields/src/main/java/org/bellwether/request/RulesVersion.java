@@ -46,6 +46,7 @@ public final class RulesVersion {
     /// this version.
     public static final int V7 = 7;
     /// The reads and writes of one connection travel to the leader as a sequence, with one receipt.
+    /// Redelivery knows libraries, and a push can cancel a kept element.
     public static final int V8 = 8;
     /// The newest version that this program applies.
     public static final int NEWEST = V8;
@@ -88,6 +89,7 @@ public final class RulesVersion {
     /// Returns the first version in which a cluster can store this setting.
     public static int neededBy(Setting setting) {
         return switch (setting) {
+            case REDELIVER_AUTO -> V8;
             case ALLOW_APP_CONFIG, ALLOW_FLUSHDB, REDELIVER_ALL, REDELIVER_EXCLUDE -> V7;
             case REDELIVER_PREFIXES -> V6;
             default -> V5;

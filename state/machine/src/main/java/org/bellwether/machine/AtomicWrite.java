@@ -26,9 +26,9 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
-import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.PopRelease;
+import org.bellwether.machine.call.ReturnedJobs;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.mutation.Mutation;
@@ -138,9 +138,10 @@ final class AtomicWrite implements Draft {
 
     private Outcome dispatch(Command command, ProgramRunner runner) {
         return switch (command) {
-            case Command.DefinedCall(var call) when call.signature() instanceof PopRelease how ->
+            case Command.DefinedCall(var call) when call.signature() instanceof PopRelease how
+                    && how != PopRelease.CANCEL_PUSHED ->
                 release(how, PopRelease.idsIn(call));
-            case Command.Plain plain when WriteTakes.mayTake(plain) ->
+            case Command.Plain plain when WriteTakes.mayTake(plain, execution.calls()) ->
                 change(plain, (_, it) -> followTakes().perform(it, true));
             case Command.Plain plain -> change(plain, CommandExecutor::perform);
             case Command.Transaction transaction ->
@@ -175,7 +176,9 @@ final class AtomicWrite implements Draft {
             returns = running.takes();
         }
         work.addBytes(keyspace.touchedBytes() - touched);
-        return applied(new Result.Amount(returned));
+        return applied(how == PopRelease.REDELIVER_POPS
+                ? ReturnedJobs.of(returned, returns).asResult()
+                : new Result.Amount(returned));
     }
 
     private Outcome performTxn(Txn txn) {
@@ -258,6 +261,11 @@ final class AtomicWrite implements Draft {
     private Outcome performStep(Step step) {
         work.add(STEP_STEPS);
         var outcome = switch (step) {
+            case Command.DefinedCall(var call) when call.signature()
+                    .equals(PopRelease.CANCEL_PUSHED) -> {
+                followTakes().cancelPushed(PopRelease.idsIn(call));
+                yield applied(Result.Done.DONE);
+            }
             case Command.Plain command ->
                 change(command, (_, it) -> followTakes().perform(it, false));
             case Read.Plain read -> {
@@ -401,10 +409,13 @@ final class AtomicWrite implements Draft {
 
     @Override
     public int keepRemoved(@Nullable Bytes popId, List<Bytes> replies) {
-        var id = popId == null ? null : PopId.read(new FieldReader(popId.array()));
+        var ids = popId == null ? List.<PopId>of() : PopId.decodeAll(popId);
         // The kept elements name their keys again, which at most doubles the mutations so far.
         long roomBytes = limits.bytesMax() - 2 * (entry.bytes() - bytesBefore);
-        return guarded(() -> followTakes().finish(id, replies, roomBytes));
+        return guarded(() -> {
+            if (ids.size() > 1) followTakes().cancelPushed(ids.subList(1, ids.size()));
+            return followTakes().finish(ids.isEmpty() ? null : ids.getFirst(), replies, roomBytes);
+        });
     }
 
     @Override

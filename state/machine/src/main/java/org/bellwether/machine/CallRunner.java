@@ -10,6 +10,8 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.StoreCall;
+import org.bellwether.jobs.PopForm;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.KeepingPop;
@@ -172,9 +174,12 @@ final class CallRunner {
                 journal);
     }
 
+    QueueRole roleOf(StoreCall call) { return table.roleOf(call); }
+
     private Function<CommandScope, Result> taskOf(StoreCall call) {
         return scope -> {
-            if (call.signature() instanceof KeepingPop pop) scope.keepPopsAs(pop.popId());
+            if (call.signature() instanceof KeepingPop pop)
+                scope.keepPopsAs(pop.popId(), PopForm.of(pop, roleOf(call)));
             return definitionOf(call).perform(call, scope);
         };
     }

@@ -273,6 +273,9 @@ public final class Machine implements ChangeFeed {
         return KeptPops.page(applied, below, popsMax, bytesMax);
     }
 
+    /// See [KeptPops#isOfLists].
+    public boolean isPopOfLists(PopId id) { return KeptPops.isOfLists(applied, id); }
+
     /// See [HistoryPage#read].
     public HistoryPage historyPage(int history, long number) {
         return HistoryPage.read(applied, history, number);

@@ -7,6 +7,11 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Read;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.jobs.LibraryQueue;
+import org.bellwether.jobs.PopForm;
+import org.bellwether.jobs.QueueRole;
+import org.bellwether.jobs.RedeliveryScope;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.Poll;
@@ -21,8 +26,10 @@ final class PollFinder {
 
     private final List<Poll> polls = new ArrayList<>();
     private final long nowSeconds;
+    private final CallTable calls;
 
-    PollFinder(Stamp now) {
+    PollFinder(Stamp now, CallTable calls) {
+        this.calls = calls;
         this.nowSeconds = now.clockMillis() / 1000;
     }
 
@@ -43,30 +50,51 @@ final class PollFinder {
 
     private void onCall(int database, StoreCall call) {
         var arguments = call.arguments();
-        switch (call.signature().name()) {
-            case "LPOP", "RPOP", "LMPOP", "BLPOP", "BRPOP", "BLMPOP" ->
-                add(database, call.keys(), ValueType.LIST, Poll.Form.POP);
-            case "ZPOPMIN", "ZPOPMAX", "ZMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP" ->
-                add(database, call.keys(), ValueType.ZSET, Poll.Form.POP);
-            case "LMOVE", "RPOPLPUSH" -> {
+        var role = calls.roleOf(call);
+        switch (role) {
+            case LIST_POP, MEMBER_POP -> {
+                var type = role == QueueRole.LIST_POP ? ValueType.LIST : ValueType.ZSET;
+                var form = PopForm.of(call.signature(), role);
+                for (var key : call.keys())
+                    add(new Poll(new Location(database, key), type, Poll.Form.POP,
+                            RedeliveryScope.isEvidentQueue(key, form)));
+            }
+            case LIST_MOVE -> {
                 if (!arguments.get(0).equals(arguments.get(1)))
-                    add(database, arguments.subList(0, 1), ValueType.LIST, Poll.Form.MOVE);
+                    add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.MOVE, false));
             }
-            case "XREADGROUP" -> add(database, call.keys(), ValueType.STREAM, Poll.Form.MOVE);
-            case "ZRANGEBYSCORE" -> onScores(database, arguments);
-            case "ZRANGE" -> {
-                if (arguments.size() > 3 && isWord(arguments.get(3), "byscore"))
-                    onScores(database, arguments);
+            case GROUP_READ -> call.keys().forEach(key -> add(new Poll(new Location(database, key),
+                    ValueType.STREAM, Poll.Form.MOVE, false)));
+            case SCORE_READ -> onScores(database, call);
+            case LIST_PUSH -> {
+                var queue = LibraryQueue.ofPush(arguments.get(0), arguments.get(1));
+                if (queue != null)
+                    add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.PUSH,
+                            queue.client() != LibraryQueue.Client.RECORDS_JOBS));
             }
-            default -> {
+            case READ, REMOVAL, MEMBER_REMOVAL, ADDITION, NONE -> {
             }
         }
     }
 
-    private void onScores(int database, List<Bytes> arguments) {
-        boolean isDue = isWord(arguments.get(1), "-inf") && isPresentTime(arguments.get(2));
-        add(database, arguments.subList(0, 1), ValueType.ZSET,
-                isDue ? Poll.Form.DUE_SCORES : Poll.Form.OTHER_SCORES);
+    private static Location firstKey(int database, StoreCall call) {
+        return new Location(database, call.arguments().getFirst());
+    }
+
+    private void onScores(int database, StoreCall call) {
+        var arguments = call.arguments();
+        boolean isByScore = call.signature().redisName().endsWith("byscore")
+                || (arguments.size() > 3 && isWord(arguments.get(3), "byscore"));
+        if (!isByScore) return;
+        boolean isDue = readsLowestScores(call) && isPresentTime(arguments.get(2));
+        add(new Poll(firstKey(database, call), ValueType.ZSET,
+                isDue ? Poll.Form.DUE_SCORES : Poll.Form.OTHER_SCORES,
+                isDue && LibraryQueue.isSchedule(arguments.getFirst())));
+    }
+
+    /// @param call a [QueueRole#SCORE_READ]
+    static boolean readsLowestScores(StoreCall call) {
+        return isWord(call.arguments().get(1), "-inf");
     }
 
     private static boolean isWord(Bytes argument, String word) {
@@ -85,8 +113,5 @@ final class PollFinder {
                 || Math.abs(time / 1000 - nowSeconds) < CLOCK_TOLERANCE_SECONDS;
     }
 
-    private void add(int database, List<Bytes> keys, ValueType type, Poll.Form form) {
-        for (int i = 0; i < keys.size() && polls.size() < POLLS_MAX; i++)
-            polls.add(new Poll(new Location(database, keys.get(i)), type, form));
-    }
+    private void add(Poll poll) { if (polls.size() < POLLS_MAX) polls.add(poll); }
 }

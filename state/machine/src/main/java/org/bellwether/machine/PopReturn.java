@@ -42,7 +42,7 @@ final class PopReturn {
         int ended = 0;
         long returned = 0;
         for (; ended < ids.size(); ended++) {
-            var parts = KeptPops.returnable(execution.keyspace(), ids.get(ended), work);
+            var parts = KeptPops.returnable(execution.keyspace(), ids.get(ended), false, work);
             if (!returnMembers(parts)) break;
             for (var part : parts)
                 if (part.origin() != Origin.SORTED_SET) count(part, part.elements().size());
@@ -91,6 +91,7 @@ final class PopReturn {
 
     private void count(TakenElements part, long elements) {
         if (elements > 0)
-            takes.add(new Take(part.key(), part.origin().type(), elements, Take.Fate.RETURNED));
+            takes.add(new Take(part.key(), part.origin().type(), elements, Take.Fate.RETURNED,
+                    false));
     }
 }

@@ -1,13 +1,12 @@
 package org.bellwether.machine;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
+import org.bellwether.jobs.BulkStrings;
 import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.tree.Work;
 
@@ -23,23 +22,11 @@ final class ReplyStrings {
         if (!counts.isEmpty()) replies.forEach(reply -> scan(reply.array(), work));
     }
 
-    /// Each value begins with a line, and only strings continue after it. Nesting does not matter.
     private void scan(byte[] reply, Work work) {
-        int at = 0;
-        while (at < reply.length) {
-            byte kind = reply[at];
-            int end = at;
-            while (reply[end] != '\r')
-                end++;
-            int length = kind == '$' || kind == '='
-                    ? Integer.parseInt(new String(reply, at + 1, end - at - 1, ISO_8859_1))
-                    : -1;
-            at = end + 2;
-            if (length < 0) continue;
+        BulkStrings.forEach(reply, (at, length) -> {
             work.add(1 + length / Long.BYTES);
             counts.computeIfPresent(ByteBuffer.wrap(reply, at, length), (_, count) -> count + 1);
-            at += length + 2;
-        }
+        });
     }
 
     /// Returns the elements that the replies have. Each string stands for one element only.

@@ -13,6 +13,9 @@ import org.bellwether.api.Read;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.PopForm;
+import org.bellwether.jobs.QueueRole;
+import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -24,7 +27,6 @@ import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.scope.TakeListener;
 import org.bellwether.machine.tree.Work;
-import org.bellwether.request.QueueRole;
 import org.bellwether.request.RequestPart;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ final class WriteTakes implements TakeListener {
     private final ChangedKeyspace keyspace;
     private final Work work;
     private final RemovedElements removed;
+    private final PushedElements pushed;
     private final Map<Location, UsedQueue> queues = new LinkedHashMap<>(4);
     private List<Take> takes = List.of();
     /// The running command; null unless it is a call.
@@ -63,6 +66,9 @@ final class WriteTakes implements TakeListener {
         /// The number of removed elements that the reply can have.
         long taken;
         boolean isRead;
+        /// Whether the write has read the lowest scores, as a scheduler does.
+        boolean isScheduleRead;
+        PopForm form = PopForm.OTHER;
         boolean hasGrown;
     }
 
@@ -71,6 +77,7 @@ final class WriteTakes implements TakeListener {
         this.keyspace = execution.keyspace();
         this.work = work;
         this.removed = new RemovedElements(execution, work);
+        this.pushed = new PushedElements(execution, work);
     }
 
     /// Returns the takes of a write that has ended.
@@ -81,18 +88,21 @@ final class WriteTakes implements TakeListener {
     // The commands.
 
     /// Whether a command that is a whole write can take elements, or cancel kept ones.
-    static boolean mayTake(Command command) {
-        if (command instanceof Command.InDatabase it) return mayTake(it.command());
+    static boolean mayTake(Command command, CallRunner calls) {
+        if (command instanceof Command.InDatabase it) return mayTake(it.command(), calls);
         if (!(command instanceof Command.AnyCall any)) return false;
-        var role = QueueRole.of(any.storeCall().signature().redisName());
-        return role != QueueRole.NONE && role != QueueRole.ADDITION;
+        var role = calls.roleOf(any.storeCall());
+        return role != QueueRole.NONE && !role.isAddition();
     }
 
     void onRead(Read.Plain read) {
         begin(read instanceof Read.InDatabase(int other, var inner)
                 ? new RequestPart(other, inner)
                 : new RequestPart(0, read));
-        if (role == QueueRole.READ) queue(firstKey()).isRead = true;
+        if (call == null || !role.isRead()) return;
+        var queue = queue(firstKey());
+        queue.isRead = true;
+        queue.isScheduleRead |= role == QueueRole.SCORE_READ && PollFinder.readsLowestScores(call);
     }
 
     /// @param isWholeWrite false for a step of a transaction or a script
@@ -108,7 +118,7 @@ final class WriteTakes implements TakeListener {
         var outcome = execution.perform(command);
         if (outcome instanceof Outcome.Applied) {
             if (keyspace.rowWrites() != writes) onChanged();
-            if (call != null && call.signature().redisName().equals("zrem")) cancelMembers(call);
+            if (call != null && role == QueueRole.MEMBER_REMOVAL) cancelMembers(call);
             if (isSingle) finish(id, List.of(), Long.MAX_VALUE);
         } else if (removed.bytes() != copied) {
             hasOtherChange = true;
@@ -116,6 +126,9 @@ final class WriteTakes implements TakeListener {
         role = QueueRole.NONE;
         return outcome;
     }
+
+    /// See [PushedElements#cancelIn].
+    void cancelPushed(List<PopId> pops) { pushed.cancelIn(pops); }
 
     /// Called for a change that is no command.
     void onOtherChange() {
@@ -125,7 +138,7 @@ final class WriteTakes implements TakeListener {
     private void begin(RequestPart part) {
         database = part.database();
         call = part.call();
-        role = call == null ? QueueRole.NONE : QueueRole.of(call.signature().redisName());
+        role = call == null ? QueueRole.NONE : execution.calls().roleOf(call);
     }
 
     private static boolean isDeletion(StoreRequest request) {
@@ -149,9 +162,10 @@ final class WriteTakes implements TakeListener {
     }
 
     private void onChanged() {
-        hasOtherChange |= !role.isPop() && role != QueueRole.REMOVAL;
-        hasRecord |= role == QueueRole.MOVE || role == QueueRole.ADDITION;
-        if (role == QueueRole.ADDITION && !isSingle) queue(firstKey()).hasGrown = true;
+        if (call != null && role == QueueRole.LIST_PUSH) pushed.add(firstKey(), call);
+        hasOtherChange |= !role.isPop() && !role.isRemoval();
+        hasRecord |= role.isMove() || role.isAddition();
+        if (role.isAddition() && !isSingle) queue(firstKey()).hasGrown = true;
     }
 
     private void cancelMembers(StoreCall zrem) {
@@ -166,7 +180,7 @@ final class WriteTakes implements TakeListener {
     /// Returns the mutation that deletes a key. A worker can take all jobs with `LRANGE` and `DEL`,
     /// which must not discard those that another worker has taken in the same way.
     Mutation.Direct beforeDeletion(Location key) {
-        if (isSingle || role != QueueRole.REMOVAL) return new Mutation.Delete(key);
+        if (isSingle || !role.isRemoval()) return new Mutation.Delete(key);
         var queue = queues.get(key);
         if (queue == null || !queue.isRead) return deleteAsOtherChange(key);
         var keys = execution.calls().scope(keyspace, key.database(), new Work(Long.MAX_VALUE))
@@ -175,7 +189,7 @@ final class WriteTakes implements TakeListener {
         if (type != null && !isQueue(type)) return deleteAsOtherChange(key);
         var collection = type == null ? null : keys.find(key.key(), type);
         if (collection != null) beforeRemoval(key, collection, 0, collection.tree().size());
-        return mayKeep(key) ? new Mutation.Drain(key) : new Mutation.Delete(key);
+        return mayKeep(key, PopForm.OTHER) ? new Mutation.Drain(key) : new Mutation.Delete(key);
     }
 
     private Mutation.Direct deleteAsOtherChange(Location key) {
@@ -185,11 +199,12 @@ final class WriteTakes implements TakeListener {
 
     @Override
     public void beforeRemoval(Location key, StoredCollection collection, long from, long to) {
-        boolean isShown = role.isPop() || role == QueueRole.MOVE;
-        if (!isQueue(collection.type()) || !isShown && (role != QueueRole.REMOVAL || isSingle))
+        boolean isShown = role.isPop() || role.isMove();
+        if (!isQueue(collection.type()) || !isShown && (!role.isRemoval() || isSingle))
             return;
         var queue = queue(key);
         queue.type = collection.type();
+        queue.form = formOf(queue);
         if (!isShown && !queue.isRead) return;
         var tree = collection.tree();
         boolean isList = collection.type() == ValueType.LIST;
@@ -199,7 +214,7 @@ final class WriteTakes implements TakeListener {
         if (first >= to) return;
         queue.taken += to - first;
         // A single pop of a list keeps its elements itself, without a copy in the log.
-        if (hasRecord || role == QueueRole.MOVE || isSingle && (isList || !mayKeep(key)))
+        if (hasRecord || role.isMove() || isSingle && (isList || !mayKeep(key, queue.form)))
             return;
         var origin = isList ? nearestEnd(from, tree.size() - to) : Origin.SORTED_SET;
         removed.copy(key, origin, tree, first, to);
@@ -210,6 +225,11 @@ final class WriteTakes implements TakeListener {
         var queue = queue(key);
         queue.type = ValueType.STREAM;
         queue.taken += entries;
+    }
+
+    private PopForm formOf(UsedQueue queue) {
+        boolean isKnown = isSingle || (queue.isScheduleRead && role.isRemoval());
+        return call != null && isKnown ? PopForm.of(call.signature(), role) : PopForm.OTHER;
     }
 
     private static boolean isQueue(ValueType type) {
@@ -241,7 +261,8 @@ final class WriteTakes implements TakeListener {
         takes = new ArrayList<>(1);
         queues.forEach((key, queue) -> {
             if (queue.type != null && queue.taken > 0 && !queue.hasGrown)
-                takes.add(new Take(key, queue.type, queue.taken, fateOf(key, keeps)));
+                takes.add(new Take(key, queue.type, queue.taken, fateOf(key, queue.form, keeps),
+                        RedeliveryScope.isEvidentQueue(key.key(), queue.form)));
         });
         queues.clear();
         return hasKept ? (int) Math.min(removed.bytes(), Limits.KEPT_POP_BYTES_MAX) : 0;
@@ -259,7 +280,8 @@ final class WriteTakes implements TakeListener {
 
     private boolean keep(PopId id, long roomBytes) {
         if (removed.bytes() == 0 || removed.bytes() > roomBytes) return false;
-        var kept = removed.parts().stream().filter(part -> mayKeep(part.key())).toList();
+        var kept = removed.parts().stream()
+                .filter(part -> mayKeep(part.key(), queue(part.key()).form)).toList();
         long members = kept.stream().filter(part -> part.origin() == Origin.SORTED_SET)
                 .mapToLong(part -> part.elements().size()).sum();
         var catalog = keyspace.catalog();
@@ -271,16 +293,16 @@ final class WriteTakes implements TakeListener {
         return execution.keys().apply(new Mutation.KeepElements(id, kept));
     }
 
-    private Take.Fate fateOf(Location key, boolean keeps) {
+    private Take.Fate fateOf(Location key, PopForm form, boolean keeps) {
         if (hasRecord) return Take.Fate.RECORDED;
-        if (!keeps || !keyspace.catalog().queues().cover(key.key())) return Take.Fate.UNKEPT;
+        if (!keeps || !keyspace.catalog().queues().covers(key.key(), form)) return Take.Fate.UNKEPT;
         return keyspace.catalog().kept().pops() > keptPopsBefore
                 ? Take.Fate.KEPT
                 : Take.Fate.OVER_LIMIT;
     }
 
-    private boolean mayKeep(Location key) {
+    private boolean mayKeep(Location key, PopForm form) {
         return keyspace.rulesVersion() >= RulesVersion.V7
-                && keyspace.catalog().queues().cover(key.key());
+                && keyspace.catalog().queues().covers(key.key(), form);
     }
 }

@@ -24,7 +24,6 @@ import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.keyspace.KeptTotals;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.QueueRole;
 
 /// A leader with redelivery for the keys that begin with `q`, which plays lines of commands.
 final class QueueMachine {
@@ -91,7 +90,7 @@ final class QueueMachine {
             default -> {
                 var call = RedisCommands.call(words);
                 if (!call.signature().writes()) yield new Read.DefinedQuery(call, 0, 0);
-                boolean keeps = isSingle && QueueRole.of(call.signature().redisName()).isPop();
+                boolean keeps = isSingle && RedisCommands.ALL.roleOf(call).isPop();
                 yield new Command.DefinedCall(keeps ? KeepingPop.of(call, nextPop()) : call);
             }
         };

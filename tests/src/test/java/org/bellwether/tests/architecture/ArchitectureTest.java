@@ -65,7 +65,8 @@ class ArchitectureTest {
                     .outside(JDK),
             module("lua").uses("lua.library", "lua.syntax", "lua.tree", "lua.value").outside(JDK),
             module("fields").uses("api").outside(JDK),
-            module("request").uses("fields", "api").outside(JDK),
+            module("jobs").uses("fields", "api").outside(JDK),
+module("request").uses("fields", "api").outside(JDK),
             module("raft").uses("fields", "api").outside(JDK),
             module("disk").outside(JDK, SLF4J),
             module("memory").uses("api").outside(JDK),
@@ -77,21 +78,21 @@ class ArchitectureTest {
                     .outside(JDK, "org.rocksdb.."),
             module("machine.tree").uses("api").outside(JDK),
             module("machine.number").outside(JDK),
-            module("machine.keyspace").uses("memory")
+            module("machine.keyspace").uses("jobs").uses("memory")
                     .uses("machine.tree", "request", "fields", "storage", "api")
                     .outside(JDK),
             module("machine.mutation")
                     .uses("fields", "machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
-            module("machine.scope").uses("fields")
+            module("machine.scope").uses("jobs").uses("fields")
                     .uses("machine.mutation", "machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
-            module("machine.call")
+            module("machine.call").uses("jobs")
                     .uses("request", "machine.scope", "machine.keyspace", "machine.tree", "fields",
                             "api")
                     .outside(JDK),
             module("machine.range").uses("machine.keyspace", "storage", "api").outside(JDK),
-            module("machine").uses("memory").uses("machine.range")
+            module("machine").uses("jobs").uses("memory").uses("machine.range")
                     .uses("machine.call", "machine.scope", "machine.keyspace", "machine.tree",
                             "machine.mutation", "machine.number", "request", "fields", "storage",
                             "api")
@@ -137,7 +138,7 @@ class ArchitectureTest {
                             "log", "disk",
                             "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.state").uses("memory").uses("machine.range")
+            module("node.state").uses("jobs").uses("memory").uses("machine.range")
                     .uses("request",
                             "node.log", "node.requests", "node.context", "node.config", "node.loop",
                             "transport", "machine", "machine.keyspace", "machine.tree", "storage",
@@ -162,15 +163,15 @@ class ArchitectureTest {
                             "node.loop", "transport", "machine", "machine.keyspace", "machine.tree",
                             "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.waits").uses("node.requests")
+            module("node.waits").uses("jobs").uses("node.requests")
                     .uses("request", "machine.scope", "fields", "node.config", "node.loop",
                             "transport", "machine",
                             "machine.call", "machine.keyspace", "machine.tree", "api")
                     .outside(JDK),
-            module("node.redelivery").uses("node.context", "node.config", "node.loop", "transport",
+            module("node.redelivery").uses("jobs").uses("node.context", "node.config", "node.loop", "transport",
                     "machine", "machine.call", "machine.keyspace", "request", "fields", "storage",
                     "raft", "api").outside(JDK, SLF4J),
-            module("node.queues").uses("node.state", "node.context", "node.loop", "transport",
+            module("node.queues").uses("jobs").uses("node.state", "node.context", "node.loop", "transport",
                     "machine", "machine.call", "machine.keyspace", "machine.scope", "machine.tree",
                     "request", "storage", "memory", "fields", "raft", "api").outside(JDK, SLF4J),
             module("node").uses("memory").uses("node.watches", "node.redelivery", "node.queues")
@@ -237,13 +238,13 @@ class ArchitectureTest {
             respPart("resp.protocol").outside(NETTY),
             respPart("resp.statistics"),
             respPart("resp.config").uses("memory", "frontend.security"),
-            respPart("resp.session").uses("resp.config", "redis.dump", "archive.exporting"),
+            respPart("resp.session").uses("jobs").uses("resp.config", "redis.dump", "archive.exporting"),
             respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J, NETTY),
             respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
                     "resp.protocol", "frontend.security", "fields"),
             respPart("resp.permissions").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
-            respPart("resp.connection").uses("resp.session", "resp.config").uses("memory")
+            respPart("resp.connection").uses("jobs").uses("resp.session", "resp.config").uses("memory")
                     .uses("request", "fields")
                     .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
@@ -265,7 +266,7 @@ class ArchitectureTest {
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("resp.commands").uses("resp.listing", "resp.session", "resp.config")
+            respPart("resp.commands").uses("jobs").uses("resp.listing", "resp.session", "resp.config")
                     .uses("memory").uses("request")
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
@@ -284,7 +285,7 @@ class ArchitectureTest {
                             JDK,
                             SLF4J,
                             NETTY),
-            module("server.metrics").uses("checks", "node.queues").uses("memory")
+            module("server.metrics").uses("jobs").uses("checks", "node.queues").uses("memory")
                     .uses("node.requests", "node.redelivery", "request", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
@@ -309,7 +310,7 @@ class ArchitectureTest {
                     .outside(JDK, SLF4J),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
                     "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
-            module("server").uses("checks").uses("server.declared", "node.bootstrap").uses("memory")
+            module("server").uses("jobs").uses("checks").uses("server.declared", "node.bootstrap").uses("memory")
                     .uses("node.redelivery", "legacy", "node.writes")
                     .uses("node.queues", "machine.keyspace")
                     .uses("archive.exporting", "archive.backups", "http.exchange",
@@ -343,7 +344,7 @@ class ArchitectureTest {
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("redis", "simulation.history", "api")
                     .outside(JDK),
-            module("simulation").uses("node.redelivery", "node.membership", "legacy", "fields")
+            module("simulation").uses("jobs").uses("node.redelivery", "node.membership", "legacy", "fields")
                     .uses("redis", "machine.call", "request", "simulation.collections",
                             "simulation.history", "node", "node.writes",
                             "node.reads", "node.state", "node.context", "node.config", "node.loop",
@@ -427,7 +428,7 @@ class ArchitectureTest {
     }
 
     private static Module redisPart(String name) {
-        return module(name).uses("redis.toolkit", "machine.call", "machine.scope",
+        return module(name).uses("jobs", "redis.toolkit", "machine.call", "machine.scope",
                 "machine.keyspace", "machine.tree", "machine.number", "request", "storage", "api")
                 .outside(JDK);
     }

@@ -99,9 +99,11 @@ class QueuesCommandTest {
         for (var part : List.of("\n20 0 ", " ago 0 none list 0 default", "library list 0 moved",
                 "redelivery list 0 queue:\\x1b\\xff", "excluded list 0 tokens"))
             assertSays(part, table);
-        assertSays("jobs of 'default'; `bell config redeliver-all yes`", bell("status"));
+        assertSays("jobs of 'default'; `bell config redeliver-auto yes`", bell("status"));
+bell("config redeliver-auto yes");
+assertSays("`bell config redeliver-prefixes \"queue: default\"`", bell("status"));
 
-        bell("config redeliver-all yes");
+bell("config redeliver-all yes");
         assertFalse(bell("status").contains("lose jobs"));
     }
 

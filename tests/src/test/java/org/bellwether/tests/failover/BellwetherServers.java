@@ -36,7 +36,7 @@ final class BellwetherServers implements ReplicatedServers {
     void configure() throws IOException, InterruptedException {
         Files.writeString(caFile, cluster.get(awaitHealthy(), "/v1/ca.pem"));
         try (var client = connect(awaitHealthy())) {
-            client.configSet("redeliver-all", "yes");
+            client.configSet("redeliver-auto", "yes");
         }
     }
 

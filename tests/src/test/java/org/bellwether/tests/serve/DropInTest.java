@@ -222,7 +222,7 @@ class DropInTest {
     private static String presets(Jedis client) {
         var all = client.configGet("*");
         return all.get("allow-app-config") + " " + all.get("allow-flushdb") + " "
-                + all.get("redeliver-all");
+                + all.get("redeliver-auto");
     }
 
     private static void assertRefused(String part, Executable command) {

@@ -134,7 +134,7 @@ final class PubSubCommands {
             var script = new ClientScript(request.session(), scripts, List.of());
             script.add(request);
             request.setFormat(script::writeOnlyReply);
-            return script.asWrite(null);
+            return script.asWrite(List.of());
         }
     }
 

@@ -22,7 +22,6 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.request.QueueRole;
 import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.QueuedTransaction;
 import org.bellwether.resp.connection.RespRequest;
@@ -135,10 +134,10 @@ final class Transaction implements ReplyFormat {
         boolean showsQueue = false;
         boolean mayPop = false;
         for (var each : queued) {
-            var role = QueueRole.of(each.name());
-            boolean removes = role.isPop() || role == QueueRole.REMOVAL;
+            var role = each.queueRole();
+            boolean removes = role.isPop() || role.isRemoval();
             if (each.mayWrite() && !removes) return false;
-            if (!showsQueue && (role.isPop() || role == QueueRole.READ))
+            if (!showsQueue && (role.isPop() || role.isRead()))
                 showsQueue = each.keys().stream().anyMatch(redelivery::covers);
             mayPop |= removes && showsQueue;
         }

@@ -13,11 +13,19 @@ import java.util.function.ToIntFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
-import org.bellwether.request.PopTracker;
-import org.bellwether.request.PopTracker.PoppingClient;
-import org.bellwether.request.PopTracker.TrackedPop;
-import org.bellwether.request.QueueRole;
+import org.bellwether.frontend.Capability;
+import org.bellwether.jobs.LibraryQueue;
+import org.bellwether.jobs.PopForm;
+import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.PopTracker.PoppingClient;
+import org.bellwether.jobs.PopTracker.Risk;
+import org.bellwether.jobs.PopTracker.TrackedPop;
+import org.bellwether.jobs.QueueRole;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +46,7 @@ final class ConnectionPops {
     private final Map<RespRequest, RunningPop> running = new HashMap<>();
     /// The pops whose replies are in the connection's buffer.
     private final List<TrackedPop> written = new ArrayList<>(0);
+    private final HeldElements held = new HeldElements();
     /// Null until the first pop with redelivery.
     private @Nullable PoppingClient recipient;
     /// Null until the first script with redelivery.
@@ -48,7 +57,9 @@ final class ConnectionPops {
     private boolean hasDroppedRequest;
     private boolean checksLimit;
 
-    private record RunningPop(TrackedPop delivery, ToIntFunction<Bytes> keptBytes) {}
+    /// @param mayTakeTokens whether a push of its elements cancels them
+    private record RunningPop(TrackedPop delivery, ToIntFunction<Bytes> keptBytes,
+            boolean mayTakeTokens) {}
 
     ConnectionPops(RespPortState server, RespConnection connection) {
         this.server = server;
@@ -74,7 +85,7 @@ final class ConnectionPops {
     }
 
     private static boolean isPop(RespRequest request) {
-        return QueueRole.of(request.name()).isPop();
+        return request.queueRole().isPop();
     }
 
     boolean isPoppingScript(RespRequest request) {
@@ -93,7 +104,8 @@ final class ConnectionPops {
         if (request == null || redelivery == null || !redelivery.isFull()
                 || System.nanoTime() - request.arrivedNanos() >= LIMIT_WAIT_NANOS)
             return false;
-        boolean isCovered = isPop(request) && request.keys().stream().anyMatch(redelivery::covers);
+        boolean isCovered = isPop(request)
+                && (isWorker() || request.keys().stream().anyMatch(redelivery::covers));
         if (!isCovered && !isPoppingScript(request)) return false;
         if (!checksLimit) {
             checksLimit = true;
@@ -112,12 +124,17 @@ final class ConnectionPops {
         if (redelivery == null || request.isMute() || !redelivery.covers(call)) return call;
         if (dismisses(request)) return null;
         if (recipient == null) recipient = redelivery.newRecipient();
-        var delivery = recipient.begin();
+        var library = connection.isCelery()
+                ? LibraryQueue.CELERY
+                : LibraryQueue.of(call.keys(), PopForm.of(call.signature(), request.queueRole()));
+        boolean dropsJobs = library != null && library.client() == LibraryQueue.Client.DROPS_JOBS;
+        var delivery = recipient.begin(dropsJobs ? Risk.DROPS_JOBS : Risk.NONE);
         if (delivery == null) {
             redelivery.onOverLimit();
             return call;
         }
-        running.put(request, new RunningPop(delivery, TrackedPop::bytesOfPop));
+        running.put(request, new RunningPop(delivery, TrackedPop::bytesOfPop,
+                library == null && request.queueRole() == QueueRole.LIST_POP));
         return delivery.keeping(call);
     }
 
@@ -126,21 +143,48 @@ final class ConnectionPops {
     Command begin(RespRequest request, PoppingScript script) {
         var redelivery = server.node().redelivery();
         if (redelivery == null || request.isMute() || !redelivery.coversScripts())
-            return script.asWrite(null);
+            return script.asWrite(List.of());
         boolean isPop = isPoppingScript(request);
         if (isPop && dismisses(request)) return null;
         if (scriptRecipient == null) scriptRecipient = redelivery.newRecipient();
-        var delivery = scriptRecipient.begin();
+        var delivery = scriptRecipient.begin(request.isExec() ? Risk.NONE : Risk.IF_SCHEDULER);
         if (delivery == null) {
             if (isPop) redelivery.onOverLimit();
-            return script.asWrite(null);
+            return script.asWrite(List.of());
         }
         // A large transaction is planned in several turns, and can outlast its connection.
         if (connection.isOpen())
-            running.put(request, new RunningPop(delivery, script::keptBytesIn));
+            running.put(request, new RunningPop(delivery, script::keptBytesIn, true));
         else
             delivery.abandon();
-        return script.asWrite(delivery.id());
+        var ids = new ArrayList<>(held.latest());
+        ids.addFirst(delivery.id());
+        return script.asWrite(ids);
+    }
+
+    /// Returns a write that also cancels the kept elements which this one pushes back.
+    Command withPushBack(RespRequest request, Command write) {
+        if (held.isEmpty() || !(request.queueRole() == QueueRole.LIST_PUSH
+                || write instanceof Command.Transaction))
+            return write;
+        var pushes = new ArrayList<StoreCall>();
+        RequestDescription.forEachPart(write, part -> {
+            var call = part.call();
+            if (call != null && RedisCommands.ALL.roleOf(call) == QueueRole.LIST_PUSH)
+                pushes.add(call);
+        });
+        var pops = held.pushedBy(pushes);
+        if (pops.isEmpty()) return write;
+
+        var whole = write instanceof Command.Transaction it
+                ? it
+                : new Command.Transaction(List.of(), List.of((Step) write));
+        var steps = new ArrayList<>(whole.steps());
+        steps.add(Objects.requireNonNull(server.node().redelivery()).cancellingPushed(pops));
+        var cancelling = new Command.Transaction(whole.watches(), steps);
+        if (server.store().writeLimits().check(cancelling) != null) return write;
+        if (!(write instanceof Command.Transaction)) request.expectFirstStep();
+        return cancelling;
     }
 
     /// Closes the connection in place of a pop while the node stops.
@@ -168,7 +212,8 @@ final class ConnectionPops {
     /// @return whether it must drop this one, because the elements in it return to their queue
     boolean withholds(RespRequest request, boolean isSilent) {
         if (running.isEmpty()
-                || !(running.remove(request) instanceof RunningPop(var delivery, var bytes))
+                || !(running.remove(
+                        request) instanceof RunningPop(var delivery, var bytes, var mayTakeTokens))
                 || !delivery.answered(request.outcome(), bytes))
             return false;
         if (request.hasEffectsInReply()) poppingScript = identityOf(request);
@@ -180,6 +225,9 @@ final class ConnectionPops {
             return true;
         }
         written.add(delivery);
+        if (mayTakeTokens && server.has(Capability.PUSH_BACK)
+                && request.outcome() instanceof Outcome.Applied(Result.Output(var reply), var _))
+            held.add(delivery, isPop(request) ? reply : null);
         return false;
     }
 

@@ -17,7 +17,6 @@ import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.request.OrderedRequest;
-import org.bellwether.request.QueueRole;
 import org.bellwether.request.RequestOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -178,7 +177,7 @@ final class ConnectionStore implements RequestOrder.Host {
     void onWrite(RespRequest request) { if (isPop(request)) lastPop = request; }
 
     boolean isPop(RespRequest request) {
-        return QueueRole.of(request.name()).isPop() || connection.pops().isPoppingScript(request)
+        return request.queueRole().isPop() || connection.pops().isPoppingScript(request)
                 || request.isPoppingExec();
     }
 

@@ -648,6 +648,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     ClientTotals totals() { return totals; }
 
+    boolean isCelery() { return celery.isCelery(); }
+
     ConnectionPops pops() {
         return pops;
     }

@@ -2,6 +2,7 @@ package org.bellwether.resp.connection;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -12,7 +13,9 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
 import org.bellwether.frontend.connections.LargeRequest;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
@@ -235,7 +238,7 @@ public final class RespRequest implements Consumer<Outcome> {
             // The store of the user writes the audit log.
             session().auth().store().write(command, Ack.QUORUM, timeout, this);
         } else {
-            submit(new WriteStep(this, command, timeout));
+            submit(new WriteStep(this, connection.pops().withPushBack(this, command), timeout));
         }
     }
 
@@ -313,6 +316,13 @@ public final class RespRequest implements Consumer<Outcome> {
     /// Sets the format of a result that the command itself passes to [#accept].
     public void setFormat(ReplyFormat format) {
         this.format = format;
+    }
+
+    /// Expects the result of a transaction whose first step is this request's command.
+    void expectFirstStep() {
+        var ofStep = Objects.requireNonNull(format);
+        format = (result, out) -> ofStep.writeStep(((Result.Steps) result).outcomes().getFirst(),
+                out);
     }
 
     /// Like [#setFormat], for a command that may write.
@@ -552,6 +562,10 @@ public final class RespRequest implements Consumer<Outcome> {
     /// Returns the command's name, or `NULL` for an invalid request, as `CLIENT LIST` shows it.
     public String name() {
         return command == null ? "NULL" : command.name();
+    }
+
+    public QueueRole queueRole() {
+        return command == null ? QueueRole.NONE : command.spec().queueRole();
     }
 
     public boolean mayWrite() {

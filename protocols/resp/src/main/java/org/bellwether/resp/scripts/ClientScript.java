@@ -23,7 +23,6 @@ import org.bellwether.resp.connection.PoppingScript;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.session.WatchedKey;
-import org.jspecify.annotations.Nullable;
 
 /// A script on the node that its client has asked. The commands of an `EXEC` with scripts count as
 /// one script. This class encodes the [ScriptInput], and later writes the replies and does what had
@@ -100,21 +99,21 @@ public final class ClientScript implements PoppingScript {
 
     /// Afterwards this keeps only the arguments that the replies need: a name, and a script or a
     /// channel. The heap may have no room for another copy of the others.
-    Bytes encode(@Nullable PopId id) {
+    Bytes encode(List<PopId> ids) {
         var options = new ScriptInput.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
                 session.tracking().isTrackingReads(), runsAsWrite);
         var user = session.server().security().nameOf(session.auth().login());
         var code = new ScriptInput(options, user, watches, calls,
-                id == null ? null : Bytes.wrap(id.encode())).encode();
+                ids.isEmpty() ? null : PopId.encodeAll(ids)).encode();
         calls.replaceAll(call -> new ScriptInput.Call(call.database(), call.arguments().head(2),
                 call.sha(), call.text()));
         return code;
     }
 
     @Override
-    public Command asWrite(@Nullable PopId id) {
-        return new Command.Program(encode(id));
+    public Command asWrite(List<PopId> ids) {
+        return new Command.Program(encode(ids));
     }
 
     @Override

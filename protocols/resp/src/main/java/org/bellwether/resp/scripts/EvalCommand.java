@@ -80,7 +80,8 @@ record EvalCommand(NodeScripts scripts, Source source,
             request.writeScript(script, format);
             return;
         }
-        request.readScript(script.encode(null), format, read -> mustRepeatAsWrite(request, read));
+        request.readScript(script.encode(List.of()), format,
+                read -> mustRepeatAsWrite(request, read));
     }
 
     private record ScriptReply(RespRequest request, ClientScript script) implements ReplyFormat {

@@ -1,6 +1,6 @@
 package org.bellwether.resp.session;
 
-import java.util.List;
+import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.redis.toolkit.Arguments;
 
 /// Recognizes a connection of Celery by the keys in its first requests, because Celery does not name its connections.
@@ -11,10 +11,6 @@ public final class CeleryDetector {
     /// Enough for the login, the choice of a database, and the first transaction.
     private static final int REQUESTS_MAX = 16;
     private static final int KEYS_MAX = 2;
-    private static final int KEY_BYTES_MAX = 256;
-    /// The last one separates the name of a queue from its priority. The application may put a prefix before any key.
-    private static final List<String> PARTS_OF_KEYS = List.of("_kombu.binding.", "unacked_index",
-            "unacked_mutex", "celery-task-meta-", "\u0006\u0016");
 
     private int requests;
     private boolean isCelery;
@@ -23,8 +19,7 @@ public final class CeleryDetector {
         if (requests == REQUESTS_MAX) return;
         requests++;
         for (int at = 1; at <= KEYS_MAX && at < arguments.count(); at++) {
-            if (arguments.raw(at).length <= KEY_BYTES_MAX)
-                isCelery |= PARTS_OF_KEYS.stream().anyMatch(arguments.text(at)::contains);
+            isCelery |= LibraryQueue.isOfCelery(arguments.bytes(at));
         }
     }
 

@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
+import org.bellwether.jobs.LibraryQueue;
+import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
-import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
@@ -42,6 +43,7 @@ final class KnownQueue {
     private ValueType type;
     private boolean isRecorded;
     private boolean isPopped;
+    private boolean isEvident;
     /// Whether the last pop was not kept although the settings cover the key.
     private boolean escapesRedelivery;
     private long overLimitUntilMillis;
@@ -80,13 +82,23 @@ final class KnownQueue {
     void inherit(QueueNote note) {
         isStored = true;
         isPopped |= note.isPopped();
-        if (takes == 0) isRecorded = note.isRecorded();
+        if (takes == 0) {
+            isRecorded = note.isRecorded();
+            isEvident |= note.isEvident();
+            escapesRedelivery = note.escapesRedelivery();
+        }
         takes = Math.min(takes + note.takes(), REGULAR_TAKES);
         firstSeenMillis = Math.min(firstSeenMillis, note.firstSeenMillis());
     }
 
     void onPoll(Poll poll, long nowMillis) {
         isPopped |= poll.form() == Poll.Form.POP;
+        if (poll.form() == Poll.Form.PUSH) {
+            // A guess, until a worker shows how it pops.
+            isEvident |= poll.isEvident() && takes == 0 && !isPopped;
+            return;
+        }
+        if (takes == 0) isEvident = poll.isEvident();
         onWorker(nowMillis);
     }
 
@@ -94,14 +106,16 @@ final class KnownQueue {
         lastSeenMillis = nowMillis;
     }
 
-    void onTake(Take take, QueuePrefixes settings, long nowMillis) {
+    void onTake(Take take, RedeliveryScope settings, long nowMillis) {
         if (take.fate() == Take.Fate.RETURNED) {
             redelivered += take.elements();
             return;
         }
         type = take.type();
         isRecorded = take.fate() == Take.Fate.RECORDED;
-        escapesRedelivery = take.fate() == Take.Fate.UNKEPT && settings.cover(key.key());
+        isEvident = take.isEvident();
+        escapesRedelivery = take.fate() == Take.Fate.UNKEPT
+                && settings.covers(key.key(), isEvident);
         if (take.fate() == Take.Fate.OVER_LIMIT)
             overLimitUntilMillis = nowMillis + OVER_LIMIT_MILLIS;
         takes = Math.min(takes + 1, REGULAR_TAKES);
@@ -169,7 +183,8 @@ final class KnownQueue {
     }
 
     QueueNote note() {
-        return new QueueNote(type, isRecorded, isPopped, takes, firstSeenMillis, lastSeenMillis);
+        return new QueueNote(type, isRecorded, isPopped, takes, firstSeenMillis, lastSeenMillis,
+                isEvident, escapesRedelivery);
     }
 
     /// Whether a stored note would mislead the next leader. A queue in steady use is written after
@@ -181,10 +196,12 @@ final class KnownQueue {
                 ? minutesInUse() > 0
                 : lastSeenMillis - stored.lastSeenMillis() > NOTE_AGE_MILLIS_MAX;
         return isOld || stored.type() != type || stored.isRecorded() != isRecorded
-                || stored.isPopped() != isPopped || stored.takes() != takes;
+                || stored.isPopped() != isPopped || stored.takes() != takes
+                || stored.isEvident() != isEvident
+                || stored.escapesRedelivery() != escapesRedelivery;
     }
 
-    QueueFigures figures(QueuePrefixes settings, boolean redeliversSortedSets, long nowMillis) {
+    QueueFigures figures(RedeliveryScope settings, boolean redeliversSortedSets, long nowMillis) {
         double seconds = Math.max(1, (nowMillis - rateStart.atMillis) / 1000.0);
         long workerMillis = waiting > 0 ? nowMillis : Math.max(lastSeenMillis, addedMillis);
         return new QueueFigures(key.database(), key.key(), type.redisName(), length, waiting, pops,
@@ -196,12 +213,14 @@ final class KnownQueue {
                 isEstablished(), expectsWorkers(), isSchedule());
     }
 
-    private Protection protection(QueuePrefixes settings, boolean redeliversSortedSets,
+    private Protection protection(RedeliveryScope settings, boolean redeliversSortedSets,
             long nowMillis) {
         if (isRecorded || isWakeUpKey) return Protection.LIBRARY;
-        if (settings.exclude(key.key())) return Protection.EXCLUDED;
+        boolean isCovered = settings.covers(key.key(), isEvident);
+        if (settings.excludes(key.key()) || (!isCovered && LibraryQueue.isSemaphore(key.key())))
+            return Protection.EXCLUDED;
         if (type == ValueType.ZSET && !redeliversSortedSets) return Protection.NONE;
-        return settings.cover(key.key()) && !escapesRedelivery && nowMillis >= overLimitUntilMillis
+        return isCovered && !escapesRedelivery && nowMillis >= overLimitUntilMillis
                 ? Protection.REDELIVERY
                 : Protection.NONE;
     }

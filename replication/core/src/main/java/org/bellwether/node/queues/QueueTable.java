@@ -10,9 +10,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.bellwether.api.Bytes;
+import org.bellwether.jobs.LibraryQueue;
+import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
-import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
@@ -36,7 +37,7 @@ final class QueueTable {
     private static final int EARLY_NOTES_MAX = 100;
     private static final int ENTRY_NOTES_MAX = 64;
 
-    private final Supplier<QueuePrefixes> settings;
+    private final Supplier<RedeliveryScope> settings;
     private final BooleanSupplier redeliversSortedSets;
     private final Map<Location, KnownQueue> queues = new LinkedHashMap<>();
     /// The keys whose notes must be written or deleted.
@@ -47,7 +48,7 @@ final class QueueTable {
     private int earlyNotes;
     private long nowMillis;
 
-    QueueTable(Supplier<QueuePrefixes> settings, BooleanSupplier redeliversSortedSets) {
+    QueueTable(Supplier<RedeliveryScope> settings, BooleanSupplier redeliversSortedSets) {
         this.settings = settings;
         this.redeliversSortedSets = redeliversSortedSets;
     }
@@ -91,10 +92,12 @@ final class QueueTable {
     /// @param isByWorker whether the request has taken a job or changed nothing. Rate limiters and
     ///                   capped lists use the same commands, but they read no stream as a group
     void onPoll(Poll poll, boolean isByWorker) {
-        boolean showsQueue = poll.type() == ValueType.STREAM
+        boolean isPush = poll.form() == Poll.Form.PUSH;
+        boolean showsQueue = isPush || poll.type() == ValueType.STREAM
                 || isByWorker && poll.form() != Poll.Form.OTHER_SCORES;
         var queue = showsQueue
-                ? findOrAdd(poll.key(), poll.type(), poll.form() == Poll.Form.MOVE, FULL_BYTES)
+                ? findOrAdd(poll.key(), poll.type(),
+                        poll.form() == Poll.Form.MOVE || (isPush && !poll.isEvident()), FULL_BYTES)
                 : queues.get(poll.key());
         if (queue != null) queue.onPoll(poll, nowMillis);
     }
@@ -103,8 +106,10 @@ final class QueueTable {
             int bytesMax) {
         var queue = queues.get(key);
         if (queue != null || bytes >= bytesMax) return queue;
-        if (settings.get().coversAll() && earlyNotes++ < EARLY_NOTES_MAX) unsaved.add(key);
-        return add(key, new QueueNote(type, isRecorded, false, 0, nowMillis, nowMillis));
+        if (settings.get().protectsKnownQueues() && earlyNotes++ < EARLY_NOTES_MAX)
+            unsaved.add(key);
+        return add(key,
+                new QueueNote(type, isRecorded, false, 0, nowMillis, nowMillis, false, false));
     }
 
     private KnownQueue add(Location key, QueueNote note) {
@@ -119,7 +124,8 @@ final class QueueTable {
     /// @param waiting counts the calls that are blocked on a key
     void onReading(KnownQueue queue, QueueReading reading, ToIntFunction<Location> waiting) {
         int workers = waiting.applyAsInt(queue.key);
-        for (var key : WakeUpKeys.of(queue.key)) {
+        for (var name : LibraryQueue.wakeUpKeysOf(queue.key.key())) {
+            var key = new Location(queue.key.database(), name);
             var sibling = queues.get(key);
             if (sibling == null) continue;
             sibling.isWakeUpKey |= queue.isRecorded();

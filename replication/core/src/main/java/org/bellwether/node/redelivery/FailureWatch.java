@@ -38,6 +38,8 @@ public final class FailureWatch {
     private long nowNanos;
     private long readNanos;
     private long calmFromNanos;
+    private long ownFailureStartNanos;
+    private long ownCalmFromNanos;
     /// When this node was last ready; 0 while it catches up after its start.
     private long readyNanos;
 
@@ -66,13 +68,27 @@ public final class FailureWatch {
         calmFromNanos = nowNanos + AFTERMATH_NANOS;
     }
 
+    /// Notes a failure of this node, after which a proxy or a client may close connections with
+    /// replies in flight.
+    public void noteOwnFailure() { noteFailure(); noteOwnTrouble(); }
+
+    private void noteOwnTrouble() {
+        if (nowNanos >= ownCalmFromNanos) ownFailureStartNanos = nowNanos;
+        ownCalmFromNanos = nowNanos + AFTERMATH_NANOS;
+    }
+
+    /// Like [#hasFailureAround], if this node may be the one that has failed.
+    boolean hasOwnFailureAround(long nanos) { return nanos < ownCalmFromNanos; }
+
+    long ownFailureStartNanos() { return ownFailureStartNanos; }
+
     public void onTick() {
         long step = nowNanos == 0 ? 1 : loop.nanoTime() - readNanos;
         readNanos = loop.nanoTime();
         if (step < SILENCE_NANOS) {
             nowNanos += step;
         } else {
-            noteFailure();
+            noteOwnFailure();
         }
     }
 
@@ -82,6 +98,7 @@ public final class FailureWatch {
         // A node that is cut off notices the silence of the others.
         if (node.notReady() == null) readyNanos = nowNanos;
         boolean lags = staleness != null && staleness.toNanos() >= SILENCE_NANOS;
+        if (lags) noteOwnTrouble();
         if (lags && readyNanos > 0 && nowNanos - readyNanos >= SILENCE_NANOS) noteFailure();
         heardNanos.keySet().removeAll(gone);
         for (var peer : cluster.members()) {

@@ -2,14 +2,17 @@ package org.bellwether.node.redelivery;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Result;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.PopRelease;
+import org.bellwether.machine.call.ReturnedJobs;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Goes through the kept pops in this node's tables, and returns those that no node will confirm.
@@ -21,16 +24,22 @@ final class OrphanSweep {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private final RedeliveryParts parts;
-    private final Predicate<PopId> isKnown;
+    private final ReturnReports reports;
+    private final Function<PopId, @Nullable ReturnCause> whyOwnPopReturns;
     /// Null between two passes.
     private @Nullable PopId position;
     private int ticksToSkip;
-    private boolean isWriting;
+    private int runningWrites;
     private long returned;
 
-    OrphanSweep(RedeliveryParts parts, Predicate<PopId> isKnown) {
+    /// The pops of one write.
+    private record Batch(NodeId node, ReturnCause cause) {}
+
+    OrphanSweep(RedeliveryParts parts, ReturnReports reports,
+            Function<PopId, @Nullable ReturnCause> whyOwnPopReturns) {
         this.parts = parts;
-        this.isKnown = isKnown;
+        this.reports = reports;
+        this.whyOwnPopReturns = whyOwnPopReturns;
     }
 
     long returned() {
@@ -38,7 +47,7 @@ final class OrphanSweep {
     }
 
     void onTick(Raft raft) {
-        if (isWriting || ticksToSkip-- > 0) return;
+        if (runningWrites > 0 || ticksToSkip-- > 0) return;
         var self = parts.settings().self();
         // A replica returns only its own pops.
         if (position == null && !raft.leads()) position = new PopId(self, Long.MAX_VALUE);
@@ -51,27 +60,41 @@ final class OrphanSweep {
                 || !raft.leads() && !page.getLast().id().node().equals(self);
         position = isAtEnd ? null : page.getLast().id();
         ticksToSkip = isAtEnd ? parts.settings().cluster().ticks(PAUSE) : 0;
-        var orphans = new ArrayList<PopId>(0);
-        for (var pop : page)
-            if (isOrphan(raft, pop)) orphans.add(pop.id());
-        if (orphans.isEmpty()) return;
-        isWriting = true;
-        parts.writes().accept(PopRelease.RETURN_POPS.of(orphans), outcome -> {
-            isWriting = false;
-            if (outcome instanceof Outcome.Applied(Result.Amount(long pops), var _))
-                returned += pops;
+        var orphans = new LinkedHashMap<Batch, List<PopId>>();
+        for (var pop : page) {
+            var cause = whyReturns(raft, pop);
+            if (cause != null)
+                orphans.computeIfAbsent(new Batch(pop.id().node(), cause), _ -> new ArrayList<>())
+                        .add(pop.id());
+        }
+        orphans.forEach(this::write);
+    }
+
+    private void write(Batch batch, List<PopId> pops) {
+        var call = parts.machine().version() >= RulesVersion.V8
+                ? PopRelease.REDELIVER_POPS
+                : PopRelease.RETURN_POPS;
+        runningWrites++;
+        parts.writes().accept(call.of(pops), outcome -> {
+            runningWrites--;
+            if (!(outcome instanceof Outcome.Applied applied)) return;
+            var jobs = ReturnedJobs.in(applied.result());
+            returned += jobs.pops();
+            reports.add(batch.node, batch.cause, jobs);
         });
     }
 
-    private boolean isOrphan(Raft raft, KeptPops.Summary pop) {
+    /// Returns null if the pop stays kept.
+    private @Nullable ReturnCause whyReturns(Raft raft, KeptPops.Summary pop) {
         var node = pop.id().node();
-        if (node.equals(parts.settings().self()))
-            return parts.rules().returnsOwn(isKnown.test(pop.id()));
-        if (!raft.leads()) return false;
+        if (node.equals(parts.settings().self())) return whyOwnPopReturns.apply(pop.id());
+        if (!raft.leads()) return null;
         var report = raft.report(node);
         long tickNanos = parts.settings().cluster().tick().toNanos();
-        return parts.rules().returnsForeign(
+        boolean isOrphan = parts.rules().requeuesForeign(
                 report == null ? null : Duration.ofNanos(tickNanos * report.silentTicks()),
                 Duration.ofMillis(parts.context().now().elapsedMillis() - pop.poppedMillis()));
+        if (!isOrphan) return null;
+        return report == null ? ReturnCause.NODE_REMOVED : ReturnCause.NODE_FAILED;
     }
 }

@@ -6,9 +6,10 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.PopTracker.TrackedPop;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.call.KeepingPop;
-import org.bellwether.request.PopTracker.TrackedPop;
-import org.bellwether.request.QueueRole;
 import org.jspecify.annotations.Nullable;
 
 /// One pop of a client of this node, from its start until it is confirmed or given up.
@@ -19,20 +20,68 @@ public final class PopDelivery implements TrackedPop {
     final PopId id;
     final Recipient recipient;
     private final Redelivery owner;
+    private final PopTracker.Risk risk;
+    private State state = State.RUNNING;
     /// By [FailureWatch#nowNanos].
     long sentNanos;
     private int bytes;
     private boolean mayHaveMembers = true;
 
-    PopDelivery(Redelivery owner, Recipient recipient, PopId id) {
+    /// ```
+    /// RUNNING  → SENT                 the socket has taken the reply
+    /// SENT     → IN_DOUBT             after 3 s, if the pop is at risk
+    /// SENT, IN_DOUBT → CONFIRMING     at the next pop; or after 3 s, or 30 s in doubt
+    /// CONFIRMING → CONFIRMED          the confirmation is committed
+    /// RUNNING  → GIVEN_UP             it took nothing, or its reply cannot be sent
+    /// SENT, IN_DOUBT → GIVEN_UP       the connection has closed, and the pop is at risk
+    /// ```
+    enum State {
+        RUNNING, SENT, IN_DOUBT, CONFIRMING, CONFIRMED, GIVEN_UP;
+
+        boolean mayFollow(State before) {
+            return switch (this) {
+                case RUNNING -> false;
+                case SENT -> before == RUNNING;
+                case IN_DOUBT -> before == SENT;
+                case CONFIRMING -> before == SENT || before == IN_DOUBT;
+                case CONFIRMED -> before == CONFIRMING;
+                case GIVEN_UP -> before != CONFIRMING && before != CONFIRMED;
+            };
+        }
+    }
+
+    PopDelivery(Redelivery owner, Recipient recipient, PopId id, PopTracker.Risk risk) {
+        this.risk = risk;
         this.owner = owner;
         this.recipient = recipient;
         this.id = id;
     }
 
+    State state() { return state; }
+
+    void moveTo(State next) {
+        if (!next.mayFollow(state))
+            throw new IllegalStateException("a pop cannot go from " + state + " to " + next);
+        state = next;
+    }
+
+    @Override
+    public boolean hasEnded() { return state == State.CONFIRMED || state == State.GIVEN_UP; }
+
+    /// Whether a failure can have cost the client its job although the reply was sent: that of this
+    /// node for any client, and that of any node for a client that needs further requests.
+    boolean isAtRisk() {
+        if (!owner.failures().hasFailureAround(sentNanos)) return false;
+        return recipient.mayBeCutAround(sentNanos) || switch (risk) {
+            case NONE -> false;
+            case DROPS_JOBS -> true;
+            case IF_SCHEDULER -> !owner.machine().isPopOfLists(id);
+        };
+    }
+
     @Override
     public StoreCall keeping(StoreCall pop) {
-        mayHaveMembers = QueueRole.of(pop.signature().redisName()) != QueueRole.LIST_POP;
+        mayHaveMembers = owner.machine().calls().roleOf(pop) != QueueRole.LIST_POP;
         return KeepingPop.of(pop, id);
     }
 
@@ -62,6 +111,6 @@ public final class PopDelivery implements TrackedPop {
 
     @Override
     public void abandon() {
-        owner.forget(this);
+        owner.giveUp(this);
     }
 }

@@ -2,7 +2,7 @@ package org.bellwether.node.redelivery;
 
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import org.bellwether.request.PopTracker;
+import org.bellwether.jobs.PopTracker;
 import org.jspecify.annotations.Nullable;
 
 /// One connection that pops from queues with redelivery. Used on the loop only.
@@ -12,8 +12,11 @@ public final class Recipient implements PopTracker.PoppingClient {
     private final Redelivery owner;
     boolean isClosed;
     private boolean pipelines;
+    private final long openedNanos;
+    private long pops;
 
     Recipient(Redelivery owner) {
+        this.openedNanos = owner.failures().nowNanos();
         this.owner = owner;
     }
 
@@ -23,14 +26,24 @@ public final class Recipient implements PopTracker.PoppingClient {
     public void onNextPop(boolean overlaps) {
         pipelines |= overlaps;
         // Their timer has run out, and a client that still pops has survived the failure.
-        while (pipelines && !sent.isEmpty() && owner.isInDoubt(sent.getFirst()))
+        while (pipelines && !sent.isEmpty()
+                && sent.getFirst().state() == PopDelivery.State.IN_DOUBT)
             owner.confirm(sent.getFirst());
         if (!sent.isEmpty() && (!pipelines || owner.isHalfFull())) owner.confirm(sent.getFirst());
     }
 
     @Override
-    public @Nullable PopDelivery begin() {
-        return owner.begin(this);
+    public @Nullable PopDelivery begin(PopTracker.Risk risk) {
+        pops++;
+        return owner.begin(this, risk);
+    }
+
+    /// Whether a failure of this node may have cut the connection around that time. A client that
+    /// has connected during the failure, for a single pop, has evidently reached the node.
+    boolean mayBeCutAround(long nanos) {
+        var failures = owner.failures();
+        return failures.hasOwnFailureAround(nanos)
+                && (pops > 1 || openedNanos <= failures.ownFailureStartNanos());
     }
 
     @Override

@@ -13,14 +13,18 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.PopForm;
+import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.QueueRole;
+import org.bellwether.jobs.RedeliveryScope;
+import org.bellwether.machine.Machine;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.keyspace.KeptTotals;
-import org.bellwether.machine.keyspace.QueuePrefixes;
+import org.bellwether.node.redelivery.PopDelivery.State;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.PopTracker;
-import org.bellwether.request.QueueRole;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /// Follows the pops of this node's clients from queues with redelivery (ADR 32). Used on the loop only.
 ///
-/// Redis's protocol has no acknowledgements. So a pop whose reply was sent is *confirmed* by the
-/// connection's next pop, or after 3 s. If a node has failed around that time, the pop is *in doubt*
-/// instead: it returns if the connection closes within 30 s. To return a pop, this class forgets it, as
-/// a crash does, and [OrphanSweep] finds it.
+/// It moves each [PopDelivery] through its states, and writes the confirmations. The
+/// [package's description][org.bellwether.node.redelivery] has the argument.
 public final class Redelivery implements PopTracker {
     private static final Logger log = LoggerFactory.getLogger(Redelivery.class);
     private static final long CONFIRM_NANOS = Duration.ofSeconds(3).toNanos();
@@ -43,24 +45,29 @@ public final class Redelivery implements PopTracker {
     private static final long BATCH_NANOS = Duration.ofMillis(20).toNanos();
     private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int BATCHES_IN_FLIGHT_MAX = 8;
+    private static final int CLOSED_AT_RISK_MAX = 16_384;
 
     private final RedeliveryParts parts;
     private final FailureWatch failures;
     private final PlannedStops stops;
     private final OrphanSweep sweep;
+    private final ReturnReports reports;
+    /// The latest pops that were given up after their replies were sent.
+    private final SequencedSet<PopId> closedAtRisk = new LinkedHashSet<>();
     /// The pops that must not return: from their start until their confirmation is committed.
     private final Set<PopId> known = new HashSet<>();
     /// These three are in the order of time, and have no pop in common.
     private final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
     private final SequencedSet<PopDelivery> inDoubt = new LinkedHashSet<>();
     private final Deque<PopDelivery> toConfirm = new ArrayDeque<>();
-    private QueuePrefixes queues = QueuePrefixes.NONE;
+    private RedeliveryScope queues = RedeliveryScope.NONE;
     private KeptTotals kept = KeptTotals.NONE;
     private long keptBytesMax = Limits.KEPT_BYTES_MAX;
     private int batchesInFlight;
     private long lastBatchNanos;
     /// Due confirmations leave with the next pop, whose entry they share, or else at the next tick.
     private boolean areConfirmationsDue;
+    private long firstNumber;
     private long lastNumber;
     /// The last pop that began while the quorum was not ending. Later ones deliver no job.
     private long lastTimelyNumber;
@@ -75,7 +82,8 @@ public final class Redelivery implements PopTracker {
         this.parts = parts;
         this.failures = new FailureWatch(parts.platform().loop(), parts.context());
         this.stops = new PlannedStops(parts, failures);
-        this.sweep = new OrphanSweep(parts, known::contains);
+        this.reports = new ReturnReports(parts);
+        this.sweep = new OrphanSweep(parts, reports, this::whyOwnPopReturns);
     }
 
     // For front ends.
@@ -83,17 +91,18 @@ public final class Redelivery implements PopTracker {
     @Override
     public boolean covers(StoreCall call) {
         if (queues.isOff()) return false;
-        var role = QueueRole.of(call.signature().redisName());
+        var role = machine().calls().roleOf(call);
         if (role != QueueRole.LIST_POP && !(role == QueueRole.MEMBER_POP && coversScripts()))
             return false;
+        var form = PopForm.of(call.signature(), role);
         for (var key : call.keys())
-            if (covers(key)) return true;
+            if (queues.covers(key, form)) return true;
         return false;
     }
 
     @Override
     public boolean covers(Bytes key) {
-        return queues.cover(key);
+        return queues.covers(key);
     }
 
     @Override
@@ -127,9 +136,12 @@ public final class Redelivery implements PopTracker {
     }
 
     @Override
+    public Step cancellingPushed(List<PopId> pops) { return PopRelease.CANCEL_PUSHED.of(pops); }
+
+    @Override
     public void onRequestDropped() {
         failures.noteFailure();
-        tellPeers(new PeerMessage.RequestDropped());
+        parts.tellPeers(RulesVersion.V6, new PeerMessage.RequestDropped());
     }
 
     @Override
@@ -138,24 +150,26 @@ public final class Redelivery implements PopTracker {
     }
 
     @Nullable
-    PopDelivery begin(Recipient recipient) {
+    PopDelivery begin(Recipient recipient, Risk risk) {
         writeDueConfirmations();
         if (known.size() >= Limits.KEPT_POPS_MAX) return null;
-        if (lastNumber == 0) lastNumber = parts.platform().firstRequestId();
+        if (lastNumber == 0) {
+            firstNumber = parts.platform().firstRequestId();
+            lastNumber = firstNumber;
+        }
         var id = new PopId(parts.settings().self(), ++lastNumber);
         known.add(id);
-        return new PopDelivery(this, recipient, id);
+        return new PopDelivery(this, recipient, id, risk);
     }
 
     boolean isHalfFull() {
         return known.size() >= Limits.KEPT_POPS_MAX / 2 || kept.bytes() >= keptBytesMax / 2;
     }
 
-    boolean isInDoubt(PopDelivery pop) {
-        return inDoubt.contains(pop);
-    }
+    Machine machine() { return parts.machine(); }
 
     void sent(PopDelivery pop) {
+        pop.moveTo(State.SENT);
         pop.sentNanos = failures.nowNanos();
         sent.add(pop);
         pop.recipient.sent.add(pop);
@@ -163,15 +177,18 @@ public final class Redelivery implements PopTracker {
 
     void closed(Recipient recipient) {
         for (var pop : List.copyOf(recipient.sent))
-            if (inDoubt.contains(pop)) decide(pop);
+            if (pop.state() == State.IN_DOUBT) decideClosed(pop, true);
     }
 
     void confirm(PopDelivery pop) {
+        pop.moveTo(State.CONFIRMING);
         stopTimer(pop);
         toConfirm.add(pop);
     }
 
-    void forget(PopDelivery pop) {
+    /// [OrphanSweep] then returns its elements, if it has any.
+    void giveUp(PopDelivery pop) {
+        pop.moveTo(State.GIVEN_UP);
         stopTimer(pop);
         known.remove(pop.id);
     }
@@ -182,10 +199,10 @@ public final class Redelivery implements PopTracker {
     }
 
     private void decide(PopDelivery pop) {
-        boolean hasFailure = failures.hasFailureAround(pop.sentNanos);
-        if (pop.recipient.isClosed && parts.rules().returnsAtClose(hasFailure)) {
-            forget(pop);
-        } else if (hasFailure && !pop.recipient.isClosed) {
+        if (pop.recipient.isClosed) {
+            decideClosed(pop, pop.isAtRisk());
+        } else if (pop.isAtRisk()) {
+            pop.moveTo(State.IN_DOUBT);
             sent.remove(pop);
             inDoubt.add(pop);
         } else {
@@ -193,7 +210,28 @@ public final class Redelivery implements PopTracker {
         }
     }
 
+    private void decideClosed(PopDelivery pop, boolean isAtRisk) {
+        if (!parts.rules().requeuesAtClose(isAtRisk)) {
+            confirm(pop);
+            return;
+        }
+        giveUp(pop);
+        closedAtRisk.add(pop.id);
+        if (closedAtRisk.size() > CLOSED_AT_RISK_MAX) closedAtRisk.removeFirst();
+    }
+
+    /// Returns null if this process will still decide the pop.
+    private @Nullable ReturnCause whyOwnPopReturns(PopId id) {
+        if (!parts.rules().requeuesOwn(known.contains(id))) return null;
+        if (id.number() <= firstNumber || id.number() > lastNumber) return ReturnCause.RESTART;
+        return closedAtRisk.contains(id)
+                ? ReturnCause.CLOSED_AFTER_FAILURE
+                : ReturnCause.REPLY_NOT_SENT;
+    }
+
     // For the node.
+
+    public ReturnReports reports() { return reports; }
 
     public FailureWatch failures() {
         return failures;
@@ -205,7 +243,7 @@ public final class Redelivery implements PopTracker {
 
     public void start() {
         parts.machine().followSettings(settings -> {
-            queues = QueuePrefixes.of(settings);
+            queues = RedeliveryScope.of(settings);
             keptBytesMax = KeptTotals.bytesMax(settings);
         });
     }
@@ -248,6 +286,7 @@ public final class Redelivery implements PopTracker {
     }
 
     public void onHeartbeat() {
+        reports.publishIfDue();
         if (queues.isOff() && known.isEmpty()) {
             failures.forgetMembers();
         } else {
@@ -279,6 +318,7 @@ public final class Redelivery implements PopTracker {
             batchesInFlight--;
             if (outcome instanceof Outcome.Applied) {
                 ids.forEach(known::remove);
+                batch.forEach(pop -> pop.moveTo(State.CONFIRMED));
                 confirmed += ids.size();
             } else {
                 toConfirm.addAll(batch);
@@ -299,16 +339,8 @@ public final class Redelivery implements PopTracker {
     /// process is no failure.
     public void stop() {
         isStopping = true;
-        tellPeers(new PeerMessage.Stopping());
-    }
-
-    private void tellPeers(PeerMessage message) {
-        var raft = parts.context().raft();
-        if (raft == null || parts.machine().version() < RulesVersion.V6) return;
-        for (var member : raft.membership().members()) {
-            if (!member.id().equals(parts.settings().self()))
-                parts.context().send(member.id(), message);
-        }
+        reports.publish();
+        parts.tellPeers(RulesVersion.V6, new PeerMessage.Stopping());
     }
 
     /// Whether the end of this process would repeat pops that are not in doubt.

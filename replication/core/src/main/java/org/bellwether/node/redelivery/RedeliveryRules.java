@@ -3,29 +3,31 @@ package org.bellwether.node.redelivery;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Decides about kept pops. It is not final, so that the simulation can plant a bug in each rule.
+/// The three conditions under which a kept pop goes back to its queue. The class is not final, so
+/// that the simulation can plant a bug in each.
 public class RedeliveryRules {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
     /// Twice the time after which a working node has decided.
     private static final Duration AGE_MAX = Duration.ofSeconds(60);
 
-    /// Whether a closed connection returns a pop that was sent, and that no further pop has followed.
-    /// Without a failure, the worker has just taken its job and left.
-    public boolean returnsAtClose(boolean hasFailure) {
-        return hasFailure;
+    /// Whether a sent pop goes back because its connection has closed without a further pop. Unless
+    /// it [is at risk][PopDelivery#isAtRisk], the worker has simply taken its job and left.
+    public boolean requeuesAtClose(boolean isAtRisk) {
+        return isAtRisk;
     }
 
-    /// Whether a node returns a pop of its own ID. It does not know those of its earlier processes,
-    /// and those that it has given up.
-    public boolean returnsOwn(boolean isKnown) {
+    /// Whether a node puts back a pop of its own clients.
+    ///
+    /// @param isKnown false if the node has given the pop up, or has restarted since
+    public boolean requeuesOwn(boolean isKnown) {
         return !isKnown;
     }
 
-    /// Whether the leader returns a pop of another node. The age covers a node that answers, but
-    /// cannot apply the log.
+    /// Whether the leader puts back a pop of another node's clients. The limit for its age covers a
+    /// node that answers heartbeats, but cannot write its confirmations.
     ///
     /// @param silence of that node in this term; null if it is no member
-    public boolean returnsForeign(@Nullable Duration silence, Duration age) {
+    public boolean requeuesForeign(@Nullable Duration silence, Duration age) {
         return silence == null || silence.compareTo(SILENCE_MAX) >= 0
                 || age.compareTo(AGE_MAX) >= 0;
     }

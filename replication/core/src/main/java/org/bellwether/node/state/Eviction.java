@@ -163,7 +163,9 @@ public final class Eviction {
 
     /// Returns null while a queue could be taken for a part of the cache.
     private @Nullable VictimSearch newSearch(LogEnd log) {
-        Predicate<Location> isQueue = rule.queues().coversAll() ? log.knownQueues() : _ -> false;
+        Predicate<Location> isQueue = rule.queues().protectsKnownQueues()
+                ? log.knownQueues()
+                : _ -> false;
         return isQueue == null ? null : new VictimSearch(rule, isQueue, log.layers(), searchParts);
     }
 

@@ -11,8 +11,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
+import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
-import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param order     null if no key is evicted
 /// @param prefixes  of the keys that may be evicted; none starts with another
 record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boolean needsExpiry,
-        List<Location> prefixes, QueuePrefixes queues) {
+        List<Location> prefixes, RedeliveryScope queues) {
     /// Which keys go first.
     enum Order {
         /// Those that were not used for the longest time.
@@ -42,7 +42,7 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
         var order = Stream.of(Order.values()).filter(each -> policy.endsWith("-" + each))
                 .findFirst().orElse(null);
         return new EvictionRule(settings, settings.number(Setting.MAXMEMORY), order,
-                policy.startsWith("VOLATILE-"), prefixesIn(settings), QueuePrefixes.of(settings));
+                policy.startsWith("VOLATILE-"), prefixesIn(settings), RedeliveryScope.of(settings));
     }
 
     private static List<Location> prefixesIn(Settings settings) {
@@ -97,8 +97,8 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
         var name = key.size().key();
         return switch (key.size().type()) {
             case "list", "zset" ->
-                queues.name(name) || queues.cover(name) && isQueue.test(key.location());
-            case "stream" -> queues.cover(name) && isQueue.test(key.location());
+                queues.names(name) || !queues.excludes(name) && isQueue.test(key.location());
+            case "stream" -> !queues.excludes(name) && isQueue.test(key.location());
             default -> false;
         };
     }

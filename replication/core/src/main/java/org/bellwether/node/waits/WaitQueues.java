@@ -20,6 +20,8 @@ import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.jobs.PopForm;
+import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.node.requests.RequestId;
@@ -243,12 +245,15 @@ final class WaitQueues {
     private List<KeyQueue> queuesOf(QueuedCall call) {
         var sources = Source.of(call.call, supply.machine().calls());
         var queues = new ArrayList<KeyQueue>(sources.size());
+        var pop = call.call.call();
+        var form = PopForm.of(pop.signature(), supply.machine().calls().roleOf(pop));
         for (var source : sources) {
             var queue = index.getOrAdd(source.database(), source.key(),
                     () -> LinkedHashMap.newLinkedHashMap(1)).computeIfAbsent(source, KeyQueue::new);
             queue.users++;
             onWait.accept(new Poll(new Location(source.database(), source.key()), source.type(),
-                    call.call.moves() || source.group() != null ? Poll.Form.MOVE : Poll.Form.POP));
+                    call.call.moves() || source.group() != null ? Poll.Form.MOVE : Poll.Form.POP,
+                    RedeliveryScope.isEvidentQueue(source.key(), form)));
             queues.add(queue);
         }
         return queues;

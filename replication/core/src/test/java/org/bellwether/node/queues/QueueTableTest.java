@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
-import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
@@ -18,14 +18,15 @@ import org.junit.jupiter.api.Test;
 /// Tests which queues a leader keeps, on a clock that the test sets.
 class QueueTableTest {
     private final QueueTable table = new QueueTable(
-            () -> new QueuePrefixes(false, List.of(Bytes.utf8("covered")), List.of()), () -> true);
+            () -> new RedeliveryScope(false, false, List.of(Bytes.utf8("covered")), List.of()),
+            () -> true);
 
     private static Location key(String name) {
         return new Location(0, Bytes.utf8(name));
     }
 
     private void pop(String name) {
-        table.onTake(new Take(key(name), ValueType.LIST, 1, Take.Fate.UNKEPT),
+        table.onTake(new Take(key(name), ValueType.LIST, 1, Take.Fate.UNKEPT, false),
                 name.startsWith("full"));
     }
 
@@ -62,7 +63,7 @@ class QueueTableTest {
     void aRedeliveryIsCounted_andIsNoSignOfAWorker() {
         pop("full");
         surveyAt(Duration.ofMinutes(5));
-        table.onTake(new Take(key("full"), ValueType.LIST, 2, Take.Fate.RETURNED), true);
+        table.onTake(new Take(key("full"), ValueType.LIST, 2, Take.Fate.RETURNED, false), true);
         var figures = table.report(1024).queues().getFirst();
         assertEquals(2, figures.redelivered());
         assertEquals(Duration.ofMinutes(5), figures.sinceWorker());
@@ -70,9 +71,10 @@ class QueueTableTest {
 
     @Test
     void aPopOverALimitShowsForAnHour_alsoIfLaterOnesAreKept() {
-        table.onTake(new Take(key("covered"), ValueType.LIST, 1, Take.Fate.OVER_LIMIT), true);
+        table.onTake(new Take(key("covered"), ValueType.LIST, 1, Take.Fate.OVER_LIMIT, false),
+                true);
         surveyAt(Duration.ofMinutes(59));
-        table.onTake(new Take(key("covered"), ValueType.LIST, 1, Take.Fate.KEPT), true);
+        table.onTake(new Take(key("covered"), ValueType.LIST, 1, Take.Fate.KEPT, false), true);
         assertEquals(Protection.NONE, table.report(1024).queues().getFirst().protection());
         surveyAt(Duration.ofMinutes(61));
         assertEquals(Protection.REDELIVERY, table.report(1024).queues().getFirst().protection());
@@ -80,12 +82,12 @@ class QueueTableTest {
 
     @Test
     void aPriorityQueueIsNoSchedule_alsoUnderTheNextLeader() {
-        table.onPoll(new Poll(key("priority"), ValueType.ZSET, Poll.Form.POP), true);
-        table.onPoll(new Poll(key("schedule"), ValueType.ZSET, Poll.Form.DUE_SCORES), true);
+        table.onPoll(new Poll(key("priority"), ValueType.ZSET, Poll.Form.POP, false), true);
+        table.onPoll(new Poll(key("schedule"), ValueType.ZSET, Poll.Form.DUE_SCORES, false), true);
         surveyAt(Duration.ofMinutes(2));
-        var next = new QueueTable(() -> QueuePrefixes.NONE, () -> true);
+        var next = new QueueTable(() -> RedeliveryScope.NONE, () -> true);
         for (var queue : table.all()) {
-            table.onTake(new Take(queue.key, ValueType.ZSET, 1, Take.Fate.UNKEPT), true);
+            table.onTake(new Take(queue.key, ValueType.ZSET, 1, Take.Fate.UNKEPT, false), true);
             next.inherit(queue.key, QueueNote.decode(queue.note().encode()));
         }
         next.rank(next.all());

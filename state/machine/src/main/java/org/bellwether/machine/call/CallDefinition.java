@@ -1,12 +1,12 @@
 package org.bellwether.machine.call;
 
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
+import org.bellwether.api.StoreCall;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.CommandScope;
-import org.bellwether.machine.scope.RefusalException;
 import org.jspecify.annotations.Nullable;
 
 /// A command that the state machine performs from its arguments. All methods are pure.
@@ -24,6 +24,8 @@ public interface CallDefinition extends RedisSignature {
     default boolean isLimitedByMaxmemory() {
         return !onlyRemoves();
     }
+
+    default QueueRole queueRole() { return QueueRole.NONE; }
 
     /// Returns the type whose elements the command [waits][#waitForm] for.
     ValueType awaitedType();

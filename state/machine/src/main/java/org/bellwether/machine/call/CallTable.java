@@ -5,6 +5,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.NamedCall;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,12 @@ public interface CallTable {
         var defined = require(call.name());
         return new StoreCall(call.pop() == null ? defined : new KeepingPop(defined, call.pop()),
                 call.arguments(), call.isResp3());
+    }
+
+    default QueueRole roleOf(StoreCall call) {
+        return (call.signature() instanceof CallDefinition known
+                ? known
+                : require(call.signature().name())).queueRole();
     }
 
     /// Returns the definition for a call, which a user of the `api` may have made with a signature

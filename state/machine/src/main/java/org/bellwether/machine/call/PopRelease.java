@@ -20,12 +20,16 @@ import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The calls with which nodes end kept pops. No front end offers them. They skip a pop that is not
-/// kept, so they are idempotent. The result is the [Result.Amount] of returned pops.
+/// kept, so they are idempotent.
 public enum PopRelease implements CallDefinition {
     /// Drops the elements, which have reached their clients.
     CONFIRM_POPS,
     /// Puts the elements back, one pop after the other. Many members need several calls.
-    RETURN_POPS;
+    RETURN_POPS,
+    /// Like [#RETURN_POPS], but the result is [ReturnedJobs], and not the number of pops.
+    REDELIVER_POPS,
+    /// The last step of a transaction, which cancels the elements that its other steps have pushed back.
+    CANCEL_PUSHED;
 
     static @Nullable PopRelease named(String name) {
         for (var each : values())
@@ -95,7 +99,7 @@ public enum PopRelease implements CallDefinition {
 
     @Override
     public int firstVersion(List<Bytes> arguments) {
-        return RulesVersion.V6;
+        return this == CONFIRM_POPS || this == RETURN_POPS ? RulesVersion.V6 : RulesVersion.V8;
     }
 
     @Override

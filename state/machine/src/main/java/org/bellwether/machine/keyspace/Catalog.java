@@ -8,6 +8,7 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public final class Catalog {
     long garbage;
     ScriptPages scripts = ScriptPages.NONE;
     private Settings settings = Settings.DEFAULT;
-    private QueuePrefixes queues = QueuePrefixes.NONE;
+    private RedeliveryScope queues = RedeliveryScope.NONE;
     SideRows side = SideRows.NONE;
     /// From version 6 on they have their own rows, so that writes of collections do not copy them.
     Histories histories = Histories.NONE;
@@ -149,13 +150,13 @@ public final class Catalog {
         return kept;
     }
 
-    public QueuePrefixes queues() {
+    public RedeliveryScope queues() {
         return queues;
     }
 
     void setSettings(Settings next) {
         settings = next;
-        queues = QueuePrefixes.of(next);
+        queues = RedeliveryScope.of(next);
     }
 
     public Settings settings() {

@@ -46,13 +46,27 @@ public final class KeptPops {
         }
     }
 
-    /// Returns what a pop could still put back, with the present names of its queues. Empty arrays
-    /// stand for the elements of lists.
-    public static List<TakenElements> returnable(ChangedKeyspace keyspace, PopId id, Work work) {
+    /// Whether pops from this key are kept.
+    public static boolean existFor(Keyspace keyspace, Location key) {
+        return QueueRow.of(keyspace, key) != null;
+    }
+
+    /// Whether a pop is kept, and has taken nothing from a sorted set.
+    public static boolean isOfLists(Keyspace keyspace, PopId id) {
+        var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
+        return value != null && StoredPop.partsIn(value, false).stream()
+                .noneMatch(part -> part.origin() == Origin.SORTED_SET);
+    }
+
+    /// Returns what a pop could still put back, with the present names of its queues.
+    ///
+    /// @param withLists false if empty arrays may stand for the elements of lists
+    public static List<TakenElements> returnable(ChangedKeyspace keyspace, PopId id,
+            boolean withLists, Work work) {
         var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
         if (value == null) return List.of();
         var found = new ArrayList<TakenElements>(1);
-        for (var part : StoredPop.partsIn(value, false)) {
+        for (var part : StoredPop.partsIn(value, withLists)) {
             var queue = QueueRow.withSerial(keyspace, part.serial());
             var key = queue == null ? null : queue.locationIn(keyspace);
             if (queue == null || key == null) continue;

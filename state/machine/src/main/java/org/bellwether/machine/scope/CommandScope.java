@@ -5,6 +5,7 @@ import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.PopForm;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.mutation.Journal;
@@ -93,14 +94,15 @@ public class CommandScope {
     }
 
     /// Lets [#keepPop] keep elements.
-    public final void keepPopsAs(PopId id) {
+    public final void keepPopsAs(PopId id, PopForm form) {
         staged.popId = id;
+        staged.popForm = form;
     }
 
     /// Whether the command has the ID of a pop, this list has redelivery, and there is room.
     public final boolean keepsPopsOf(Bytes key) {
         var catalog = staged.keyspace.catalog();
-        return staged.popId != null && catalog.queues().cover(key)
+        return staged.popId != null && catalog.queues().covers(key, staged.popForm)
                 && catalog.kept().hasRoom(catalog.settings());
     }
 

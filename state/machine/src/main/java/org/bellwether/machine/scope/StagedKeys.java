@@ -10,6 +10,7 @@ import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.PopForm;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
@@ -36,6 +37,7 @@ final class StagedKeys {
     /// See [CommandScope#keepPopsAs].
     @Nullable
     PopId popId;
+    PopForm popForm = PopForm.OTHER;
     /// See [CommandScope#reportTakesTo].
     @Nullable
     TakeListener takes;

@@ -5,7 +5,9 @@ import org.bellwether.machine.keyspace.ValueType;
 
 /// Reports that a write has taken elements from a list, a sorted set or a stream, as a worker does.
 /// Only the leader knows of it.
-public record Take(Location key, ValueType type, long elements, Fate fate) {
+///
+/// @param isEvident whether `redeliver-auto` covers such a take
+public record Take(Location key, ValueType type, long elements, Fate fate, boolean isEvident) {
     /// Says where the elements are if the reply is lost.
     public enum Fate {
         /// They are kept for redelivery.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record CommandSpec(String name, int arity, Set<CommandFlag> flags,
         Set<AclCategory> categories, List<KeySpec> keys, List<String> tips, String group,
         String since, String cost, String summary, @Nullable Deprecation deprecation,
-        @Nullable CommandSpec help) {
+        @Nullable CommandSpec help, QueueRole queueRole) {
 
     public record Deprecation(String since, String replacedBy) {}
 

@@ -6,10 +6,11 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Read;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitForm;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.call.CallCost;
 import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.Growth;
@@ -158,6 +159,9 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
                 ? new Growth.Adds(keys(arguments.allBytes()), arguments.bytesAfterName())
                 : Growth.NONE;
     }
+
+    @Override
+    public QueueRole queueRole() { return spec.queueRole(); }
 
     @Override
     public ValueType awaitedType() {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.command.KeySpec.Search;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ public abstract class SpecBuilder<B extends SpecBuilder<B>> {
     private final Set<AclCategory> categories = EnumSet.noneOf(AclCategory.class);
     private final List<KeySpec> keys = new ArrayList<>();
     private final List<String> tips = new ArrayList<>();
+    private QueueRole queueRole = QueueRole.NONE;
     private String cost = "O(1)";
     private String helpVersion = "5.0.0";
     private AclCategory[] helpCategories = {};
@@ -100,6 +102,9 @@ public abstract class SpecBuilder<B extends SpecBuilder<B>> {
                 spec.search()));
     }
 
+    /// Declares what the command does to a job queue. Only a declared pop gets redelivery.
+    public B inQueues(QueueRole role) { queueRole = role; return self(); }
+
     public B tips(String... more) {
         tips.addAll(List.of(more));
         return self();
@@ -137,12 +142,20 @@ public abstract class SpecBuilder<B extends SpecBuilder<B>> {
 
     /// @param version the first version of Redis or Valkey with this command
     protected final CommandSpec spec(String version, String summary, boolean hasSubcommands) {
+        if (removesElements() && queueRole == QueueRole.NONE)
+            throw new IllegalStateException(name + " removes elements, but has no role in queues");
         categories.addAll(AclCategory.impliedBy(flags));
         // As in Redis, `+@read` does not allow `EVAL_RO`.
         if (categories.contains(AclCategory.SCRIPTING)) categories.remove(AclCategory.READ);
         return new CommandSpec(name, arity, Collections.unmodifiableSet(flags),
                 Collections.unmodifiableSet(categories), List.copyOf(keys), List.copyOf(tips),
-                group, version, cost, summary, deprecation, hasSubcommands ? helpSpec() : null);
+                group, version, cost, summary, deprecation, hasSubcommands ? helpSpec() : null,
+                queueRole);
+    }
+
+    private boolean removesElements() {
+        return (categories.contains(AclCategory.LIST) || categories.contains(AclCategory.SORTEDSET))
+                && keys.stream().anyMatch(key -> key.flags().contains(KeyFlag.DELETE));
     }
 
     private CommandSpec helpSpec() {
@@ -150,7 +163,7 @@ public abstract class SpecBuilder<B extends SpecBuilder<B>> {
         var all = AclCategory.impliedBy(helpFlags);
         all.addAll(List.of(helpCategories));
         return new CommandSpec(name + "|help", 2, helpFlags, all, List.of(), List.of(), group,
-                helpVersion, "O(1)", "Returns the subcommands.", null, null);
+                helpVersion, "O(1)", "Returns the subcommands.", null, null, QueueRole.NONE);
     }
 
     private B keys(KeySpec spec) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.call.CollectionTimer;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.number.Integers;
@@ -48,10 +49,12 @@ public final class HashCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 HASH.command("hset", -4, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                        .inQueues(QueueRole.ADDITION)
                         .linearIn("fields given").bounded()
                         .handledBy(RulesVersion.V4, call -> call.reply().integer(set(call)))
                         .since("2.0.0", "Sets fields, and counts the new ones."),
                 HASH.command("hmset", -4, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                        .inQueues(QueueRole.ADDITION)
                         .linearIn("fields given")
                         .deprecated("4.0.0", "`HSET` with multiple field-value pairs").bounded()
                         .handledBy(RulesVersion.V4, HashCommands::setAndConfirm)

@@ -20,6 +20,7 @@ import org.bellwether.api.LazyList;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.command.Invocation;
@@ -58,6 +59,7 @@ public final class KeyCommands {
         return List.of(
                 COPY,
                 KEY.command("del", -2, WRITE).keysEvery(1, RM, DELETE)
+                        .inQueues(QueueRole.REMOVAL)
                         .tips("request_policy:multi_shard", "response_policy:agg_sum")
                         .cost(PER_KEY).plannedBy(KeyCommands::del).since("1.0.0", "Deletes keys."),
                 KEY.command("exists", -2, READONLY, FAST).keysEvery(1, RO)
@@ -77,6 +79,7 @@ public final class KeyCommands {
                 KEY.command("type", 2, READONLY, FAST).key(RO)
                         .plannedBy(KeyCommands::type).since("1.0.0", "Returns the type of a key."),
                 KEY.command("unlink", -2, WRITE, FAST).keysEvery(1, RM, DELETE)
+                        .inQueues(QueueRole.REMOVAL)
                         .tips("request_policy:multi_shard", "response_policy:agg_sum")
                         .cost(PER_KEY).plannedBy(KeyCommands::del).since("4.0.0", "Deletes keys."));
     }

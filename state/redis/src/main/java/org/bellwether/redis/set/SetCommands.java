@@ -14,6 +14,7 @@ import static org.bellwether.redis.command.KeyFlag.RW;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.redis.collection.ElementScan;
@@ -37,6 +38,7 @@ public final class SetCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 SET.command("sadd", -3, WRITE, DENYOOM, FAST).key(RW, INSERT)
+                        .inQueues(QueueRole.ADDITION)
                         .linearIn("members given").bounded()
                         .handledBy(RulesVersion.V4, call -> change(call, StoredSet::add, "sadd"))
                         .since("1.0.0", "Adds members."),

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.WaitForm;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandDefinition;
@@ -33,6 +34,7 @@ public final class StreamCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 STREAM.command("xadd", -5, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                        .inQueues(QueueRole.ADDITION)
                         .tips("nondeterministic_output").linearIn("entries trimmed").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xadd)
                         .since("5.0.0", "Appends an entry, and can trim the stream."),
@@ -72,6 +74,7 @@ public final class StreamCommands {
                         .handledBy(RulesVersion.V4, call -> StreamReading.perform(call, false))
                         .since("5.0.0", "Returns the entries after an ID, and can wait for them."),
                 STREAM.command("xreadgroup", -StreamWaits.GROUP_READ_WORDS_MIN, WRITE, BLOCKING)
+                        .inQueues(QueueRole.GROUP_READ)
                         .streamKeys(4, RO, ACCESS)
                         .cost(RANGE).waits(WaitForm.GROUP_READ, ValueType.STREAM)
                         .withoutWait(StreamWaits::withoutBlock)

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.WaitForm;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.call.CollectionTimer;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.CommandScope;
@@ -56,14 +57,17 @@ public final class SortedSetCommands {
     private static List<CommandDefinition> onMembers() {
         return List.of(
                 SORTED_SET.command("zadd", -4, WRITE, DENYOOM, FAST).key(RW, UPDATE)
+                        .inQueues(QueueRole.ADDITION)
                         .cost(PER_MEMBER).bounded().keyUse(Addition::keyUse)
                         .handledBy(RulesVersion.V4, call -> Addition.zadd(call, false))
                         .since("1.2.0", "Adds members, or changes their scores."),
                 SORTED_SET.command("zincrby", 4, WRITE, DENYOOM, FAST)
+                        .inQueues(QueueRole.ADDITION)
                         .key(RW, ACCESS, UPDATE).logarithmicIn("members").bounded()
                         .handledBy(RulesVersion.V4, call -> Addition.zadd(call, true))
                         .since("1.2.0", "Adds a number to the score of a member."),
                 SORTED_SET.command("zrem", -3, WRITE, FAST).key(RW, DELETE)
+                        .inQueues(QueueRole.MEMBER_REMOVAL)
                         .cost(PER_MEMBER).bounded()
                         .handledBy(RulesVersion.V4, SortedSetCommands::zrem)
                         .since("1.2.0", "Removes members."),
@@ -90,40 +94,48 @@ public final class SortedSetCommands {
                         .since("2.0.0",
                                 "Returns the position of a member, counted from the highest."),
                 SORTED_SET.command("zrandmember", -2, READONLY).key(RO, ACCESS)
+                        .inQueues(QueueRole.READ)
                         .tips("nondeterministic_output").linearIn("members returned")
                         .multipliesIf(RandomChoice::repeats)
                         .handledBy(RulesVersion.V4, SortedSetCommands::zrandmember)
                         .since("6.2.0", "Returns random members."),
                 SORTED_SET.command("zscan", -3, READONLY).key(RO, ACCESS)
+                        .inQueues(QueueRole.READ)
                         .tips("nondeterministic_output")
                         .cost("O(1) for every call, O(N) for all of N members.")
                         .handledBy(RulesVersion.V4, SortedSetCommands::zscan)
                         .since("2.8.0", "Returns the members and their scores in pages."),
                 SORTED_SET.command("zpopmin", -2, WRITE, FAST).key(RW, ACCESS, DELETE)
+                        .inQueues(QueueRole.MEMBER_POP)
                         .cost(PER_MEMBER).boundedWithoutCount()
                         .handledBy(RulesVersion.V4, call -> ScorePops.pop(call, false))
                         .since("5.0.0", "Removes the lowest members, and returns them."),
                 SORTED_SET.command("zpopmax", -2, WRITE, FAST).key(RW, ACCESS, DELETE)
+                        .inQueues(QueueRole.MEMBER_POP)
                         .cost(PER_MEMBER).boundedWithoutCount()
                         .handledBy(RulesVersion.V4, call -> ScorePops.pop(call, true))
                         .since("5.0.0", "Removes the highest members, and returns them."),
                 SORTED_SET.command("bzpopmin", -3, WRITE, BLOCKING, FAST)
+                        .inQueues(QueueRole.MEMBER_POP)
                         .keyRange(1, -2, RW, ACCESS, DELETE).logarithmicIn("members").bounded()
                         .waits(WaitForm.POP, ValueType.ZSET)
                         .handledBy(RulesVersion.V4, call -> ScorePops.blockingPop(call, false))
                         .since("5.0.0",
                                 "Waits for a member in one of the sets, and pops the lowest."),
                 SORTED_SET.command("bzpopmax", -3, WRITE, BLOCKING, FAST)
+                        .inQueues(QueueRole.MEMBER_POP)
                         .keyRange(1, -2, RW, ACCESS, DELETE).logarithmicIn("members").bounded()
                         .waits(WaitForm.POP, ValueType.ZSET)
                         .handledBy(RulesVersion.V4, call -> ScorePops.blockingPop(call, true))
                         .since("5.0.0",
                                 "Waits for a member in one of the sets, and pops the highest."),
                 SORTED_SET.command("zmpop", -4, WRITE).countedKeys(1, RW, ACCESS, DELETE)
+                        .inQueues(QueueRole.MEMBER_POP)
                         .cost(PER_MEMBER)
                         .handledBy(RulesVersion.V4, call -> ScorePops.popMany(call, false))
                         .since("7.0.0", "Pops members from the first of the sets that has any."),
                 SORTED_SET.command("bzmpop", -5, WRITE, BLOCKING)
+                        .inQueues(QueueRole.MEMBER_POP)
                         .countedKeys(2, RW, ACCESS, DELETE).cost(PER_MEMBER)
                         .waits(WaitForm.MULTI_POP, ValueType.ZSET)
                         .handledBy(RulesVersion.V4, call -> ScorePops.popMany(call, true))
@@ -170,28 +182,34 @@ public final class SortedSetCommands {
     private static List<CommandDefinition> onRanges() {
         return List.of(
                 SORTED_SET.command("zrange", -4, READONLY).key(RO, ACCESS).cost(RANGE)
+                        .inQueues(QueueRole.SCORE_READ)
                         .handledBy(RulesVersion.V4, RangeQuery::zrange)
                         .since("1.2.0", "Returns the members between two ranks, scores or names."),
                 SORTED_SET.command("zrevrange", -4, READONLY).key(RO, ACCESS).cost(RANGE)
+                        .inQueues(QueueRole.READ)
                         .deprecated("6.2.0", "`ZRANGE` with the `REV` argument")
                         .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.RANK, true))
                         .since("1.2.0",
                                 "Returns the members between two ranks, the highest first."),
                 SORTED_SET.command("zrangebyscore", -4, READONLY).key(RO, ACCESS)
+                        .inQueues(QueueRole.SCORE_READ)
                         .cost(RANGE).deprecated("6.2.0", "`ZRANGE` with the `BYSCORE` argument")
                         .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.SCORE, false))
                         .since("1.0.5", "Returns the members between two scores."),
                 SORTED_SET.command("zrevrangebyscore", -4, READONLY).key(RO, ACCESS)
+                        .inQueues(QueueRole.READ)
                         .cost(RANGE)
                         .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYSCORE` arguments")
                         .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.SCORE, true))
                         .since("2.2.0",
                                 "Returns the members between two scores, the highest first."),
                 SORTED_SET.command("zrangebylex", -4, READONLY).key(RO, ACCESS).cost(RANGE)
+                        .inQueues(QueueRole.READ)
                         .deprecated("6.2.0", "`ZRANGE` with the `BYLEX` argument")
                         .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.MEMBER, false))
                         .since("2.8.9", "Returns the members between two names."),
                 SORTED_SET.command("zrevrangebylex", -4, READONLY).key(RO, ACCESS)
+                        .inQueues(QueueRole.READ)
                         .cost(RANGE)
                         .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYLEX` arguments")
                         .handledBy(RulesVersion.V4, RangeQuery.handler(Unit.MEMBER, true))
@@ -210,14 +228,17 @@ public final class SortedSetCommands {
                         .handledBy(RulesVersion.V4, call -> count(call, Unit.MEMBER))
                         .since("2.8.9", "Counts the members between two names."),
                 SORTED_SET.command("zremrangebyrank", 4, WRITE).key(RW, DELETE)
+                        .inQueues(QueueRole.REMOVAL)
                         .cost(PER_MEMBER)
                         .handledBy(RulesVersion.V4, call -> removeRange(call, Unit.RANK))
                         .since("2.0.0", "Removes the members between two ranks."),
                 SORTED_SET.command("zremrangebyscore", 4, WRITE).key(RW, DELETE)
+                        .inQueues(QueueRole.REMOVAL)
                         .cost(PER_MEMBER)
                         .handledBy(RulesVersion.V4, call -> removeRange(call, Unit.SCORE))
                         .since("1.2.0", "Removes the members between two scores."),
                 SORTED_SET.command("zremrangebylex", 4, WRITE).key(RW, DELETE)
+                        .inQueues(QueueRole.REMOVAL)
                         .cost(PER_MEMBER)
                         .handledBy(RulesVersion.V4, call -> removeRange(call, Unit.MEMBER))
                         .since("2.8.9", "Removes the members between two names."));

@@ -1,8 +1,10 @@
-package org.bellwether.request;
+package org.bellwether.jobs;
 
+import java.util.List;
 import java.util.function.ToIntFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,7 @@ public interface PopTracker {
     /// Whether the call is a pop that may take from a queue with redelivery.
     boolean covers(StoreCall call);
 
+    /// Whether every pop from this key has redelivery, also that of a transaction.
     boolean covers(Bytes key);
 
     /// Whether scripts, transactions and sorted sets have redelivery. Only the leader learns which
@@ -26,6 +29,9 @@ public interface PopTracker {
     boolean isQuorumEnding();
 
     PoppingClient newRecipient();
+
+    /// Returns the step that cancels the elements of these pops which its transaction has pushed back.
+    Step cancellingPushed(List<PopId> pops);
 
     /// Counts a pop that runs without protection, because it exceeds a limit.
     void onOverLimit();
@@ -41,6 +47,16 @@ public interface PopTracker {
     record Figures(long keptPops, long keptBytes, long confirmed, long returned,
             long unprotected) {}
 
+    /// Says whether a client drops a job that it has received if another node fails.
+    enum Risk {
+        /// It does not.
+        NONE,
+        /// It does; see [LibraryQueue.Client#DROPS_JOBS].
+        DROPS_JOBS,
+        /// It does if it is a scheduler: a script that takes members of a sorted set.
+        IF_SCHEDULER
+    }
+
     /// One connection that pops from queues with redelivery.
     interface PoppingClient {
         /// Reports the arrival of any pop.
@@ -52,7 +68,7 @@ public interface PopTracker {
         ///
         /// @return null if the node has too many, so that the pop must run without protection
         @Nullable
-        TrackedPop begin();
+        TrackedPop begin(Risk risk);
 
         /// Reports that either side has closed the connection.
         void close();
@@ -67,6 +83,9 @@ public interface PopTracker {
         }
 
         PopId id();
+
+        /// Whether its confirmation is committed, or it is given up.
+        boolean hasEnded();
 
         /// Returns the call to give to the store in place of the client's.
         StoreCall keeping(StoreCall pop);

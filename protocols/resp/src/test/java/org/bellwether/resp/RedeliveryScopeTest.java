@@ -1,0 +1,208 @@
+package org.bellwether.resp;
+
+import static org.bellwether.node.LocalCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.ClusterEvent;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.call.PopRelease;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.queues.QueueReport;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The pops that redelivery keeps, and those that it returns, for the clients of a replica.
+@Timeout(120)
+class RedeliveryScopeTest {
+    private static final String TAKE_DUE = "EVAL local\tjob=redis.call('zrangebyscore',KEYS[1],'-inf',9,'limit',0,1)[1]"
+            + "redis.call('zrem',KEYS[1],job)return\tjob 1 ";
+    private static final String TAKE_ALL_DUE = "EVAL local\tjobs=redis.call('zrangebyscore',KEYS[1],'-inf',9)"
+            + "redis.call('zremrangebyscore',KEYS[1],'-inf',9)return\tjobs 1 ";
+    private static final String TAKE_LIST = "MULTI; LRANGE # 0 -1; DEL #; EXEC";
+
+    private RespCluster ports;
+    private RunningNode replica;
+    private CacheClient admin;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        ports = new RespCluster(dir, RulesVersion.NEWEST);
+        replica = ports.cluster.replica();
+        admin = new CacheClient(ports.connect(replica));
+        admin.say("CONFIG SET redeliver-auto yes");
+    }
+
+    @AfterEach
+    void stop() throws Exception { ports.close(); }
+
+    /// Gives the key one element, and sends the requests, with the key for `#`, on a new connection.
+    private RespClient take(String key, String requests) throws IOException {
+        boolean isOfMembers = requests.toUpperCase(Locale.ROOT).matches(".*(ZPOP|ZRANGE).*");
+        admin.say(isOfMembers ? "ZADD " + key + " 1 job" : "RPUSH " + key + " job");
+        var client = ports.connect(replica);
+        var replies = client.sayAll(requests.replace("#", key)).toString();
+        assertTrue(replies.contains("job") && !replies.contains("-ERR"), replies);
+        return client;
+    }
+
+    /// Stops the confirmations of the replica, restarts it, and waits until its pops have returned.
+    private void crash() throws Exception {
+        replica.transport.isolated = true;
+        var self = replica.view().self();
+        replica.stop();
+        replica = ports.cluster.start(self);
+        admin = new CacheClient(ports.connect(ports.cluster.leader()));
+        awaitDecisions();
+    }
+
+    /// On a slow machine, a timer would otherwise confirm pops before the crash.
+    private void dropConfirmations() {
+        replica.transport.sendFilter = message -> {
+            if (!(message instanceof PeerMessage.Forward it)) return Optional.of(message);
+            var nothing = CommandCodec.encode(PopRelease.CONFIRM_POPS.of(List.of()));
+            var commands = it.commands().stream()
+                    .map(each -> Bytes.wrap(each).toUtf8().contains("_POPS") ? nothing : each)
+                    .toList();
+            return Optional.of(new PeerMessage.Forward(it.id(), it.addressee(), it.timeoutMillis(),
+                    it.ack(), commands, it.oldestUnanswered(), it.callers()));
+        };
+    }
+
+    private void awaitDecisions() {
+        await("no kept pop", () -> admin.say("EXISTS none").equals("0")
+                && admin.info("redelivery_kept_pops") == 0);
+    }
+
+    private void assertKeys(String expected) throws IOException {
+        var keys = ((List<?>) admin.connection().say("KEYS *")).stream().map(Object::toString);
+        assertEquals(Stream.of(expected.split(" ", -1)).sorted().toList(), keys.sorted().toList());
+    }
+
+    private void awaitEvent(String text) {
+        for (var node : ports.cluster.nodes())
+            await(text,
+                    () -> node.events(ClusterEvent.Kind.NODE_TROUBLED).toString().contains(text));
+    }
+
+    @Test
+    void aCrashReturnsEvidentJobs_andNothingElse() throws Exception {
+        admin.say("CONFIG SET redeliver-exclude queue:no");
+        dropConfirmations();
+        for (var key : List.of("queue:a", "mails", "queue:no", "SEMAPHORE:a:AVAILABLE",
+                "app:7:lmtr-a"))
+            take(key, "BRPOP # 0");
+        for (var key : List.of("rq:queue:a", "resque:queue:a", "resque:delayed:17", "vouchers",
+                "user:7:queue:songs"))
+            take(key, "LPOP #");
+        for (var key : List.of("schedule", "shop:production:retry", "user:7:schedule", "reschedule",
+                "schedule:a"))
+            take(key, TAKE_DUE + "#");
+        for (var key : List.of("huey.schedule.a", "a:schedule"))
+            take(key, TAKE_ALL_DUE + "#");
+        for (var key : List.of("huey.redis.a", "asgi:channel", "retry"))
+            take(key, "BZPOPMIN # 0");
+        for (var key : List.of("cart", "queue:cart"))
+            take(key, TAKE_LIST);
+
+        crash();
+
+        assertKeys("queue:a mails rq:queue:a resque:queue:a resque:delayed:17 schedule"
+                + " shop:production:retry huey.schedule.a huey.redis.a");
+        awaitEvent("redelivery returned 1 job to 'mails': " + replica.view().self().name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no", "yes"})
+    void aTokenThatItsClientPushesBackDoesNotReturn(String all) throws Exception {
+        admin.say("CONFIG SET redeliver-all " + all);
+        dropConfirmations();
+        take("mutex", "BLPOP # 0; LPUSH # job");
+        for (var release : List.of("RPUSH mutex job", "MULTI; HDEL held job; LPUSH mutex job; EXEC",
+                "EVAL return(redis.call('lpush','mutex','job')) 0")) {
+            var replies = ports.connect(replica).sayAll("BLPOP mutex 0; " + release);
+            assertEquals(release.startsWith("MULTI") ? List.of(0L, 1L) : 1L, replies.getLast());
+        }
+        admin.say("RPUSH pool job other");
+        take("pool", "BLMPOP 0 1 # LEFT COUNT 3; RPUSH # job");
+        take("elsewhere", "BLPOP # 0; RPUSH target job; RPUSH # other");
+        take("discarded", "BLPOP # 0; WATCH w; INCR w; MULTI; RPUSH # job; EXEC");
+        take("queue:library", "BRPOP # 0; LPUSH # job");
+        take("foreign", "BLPOP # 0");
+        admin.say("RPUSH foreign job");
+
+        crash();
+
+        assertEquals("[job]", admin.say("LRANGE mutex 0 -1"));
+        assertEquals("[other, job, job]", admin.say("LRANGE pool 0 -1"));
+        assertEquals("[job, other]", admin.say("LRANGE elsewhere 0 -1"));
+        assertEquals("[job]", admin.say("LRANGE discarded 0 -1"));
+        assertEquals("[job, job]", admin.say("LRANGE queue:library 0 -1"));
+        assertEquals("[job, job]", admin.say("LRANGE foreign 0 -1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no", "yes"})
+    void afterAnotherNodesFailure_aCloseReturnsOnlyTheJobsThatAClientCanDrop(String all)
+            throws IOException {
+        admin.say("CONFIG SET redeliver-all " + all);
+        replica.loop.execute(
+                () -> replica.node.onTick(_ -> replica.node.redelivery().failures().noteFailure()));
+
+        take("polled", "LPOP #").close();
+        take("blocked", "BLPOP # 0").close();
+        take("queue:sidekiq", "BRPOP # 0").close();
+        take("cart", TAKE_LIST).close();
+        take("scripted", "EVAL return(redis.call('lpop','#')) 0").close();
+        take("rq:queue:a", "BLPOP # 0").close();
+        take("huey.redis.a", "BRPOP # 0").close();
+        take("airflow", "BRPOP first # first\u0006\u00163 #\u0006\u00163 0").close();
+        take("priorities", "BRPOP # #:1 #:2 0").close();
+        take("schedule", TAKE_DUE + "#").close();
+        awaitDecisions();
+
+        assertKeys("rq:queue:a huey.redis.a airflow priorities schedule");
+        awaitEvent("1 job to 'airflow': a client of");
+    }
+
+    @Test
+    void afterItsOwnFailure_aNodeReturnsTheJobsOfConnectionsThatMayBeCut() throws IOException {
+        var worker = take("before", "BLPOP # 0");
+        replica.loop.execute(() -> replica.node
+                .onTick(_ -> replica.node.redelivery().failures().noteOwnFailure()));
+        admin.say("BLPOP none 0.5");
+        worker.close();
+        take("during", "BLPOP # 0").close();
+        awaitDecisions();
+
+        assertKeys("before");
+    }
+
+    @Test
+    void aLibrarysQueueIsShownWithoutAWorker() {
+        for (var key : List.of("queue:defualt", "bull:mail:wait", "feed"))
+            admin.say("LPUSH " + key + " job");
+
+        var report = new CompletableFuture<QueueReport>();
+        replica.loop.execute(() -> replica.node.queues().fetch(report::complete));
+
+        assertEquals(List.of("bull:mail:wait LIBRARY", "queue:defualt REDELIVERY"),
+                ((QueueReport.Listed) report.join()).queues().stream()
+                        .map(queue -> queue.key() + " " + queue.protection()).sorted().toList());
+    }
+}

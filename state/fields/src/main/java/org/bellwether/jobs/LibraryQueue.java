@@ -1,0 +1,158 @@
+package org.bellwether.jobs;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.bellwether.api.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// The table of all that Bellwether knows about the keys of job libraries and semaphores.
+///
+/// In a name, `*` stands for any text. A namespace such as `shop:production:` may precede it, but
+/// not the key of a record, such as `user:7:`.
+public enum LibraryQueue {
+    /// RQ records a job through a second connection. Narrower names come first.
+    RQ("rq:queue:*", Client.DROPS_JOBS, "blpop lpop"),
+    /// The namespace is `resque` by default.
+    RESQUE("*:queue:*", Client.KEEPS_JOBS, "lpop"),
+    /// resque-scheduler has a list for each second.
+    RESQUE_SCHEDULE("resque:*delayed:*", Client.DROPS_JOBS, "lpop"),
+    /// Sidekiq sends nothing after its pop.
+    SIDEKIQ("queue:*", Client.KEEPS_JOBS, "brpop"),
+    /// A script takes one due job, which the scheduler then pushes.
+    SIDEKIQ_SCHEDULE("schedule", Client.DROPS_JOBS, "zrem"),
+    /// The same for failed jobs.
+    SIDEKIQ_RETRY("retry", Client.DROPS_JOBS, "zrem"),
+    /// Its other queues are known by their [priorities][#hasPriorities].
+    CELERY("celery", Client.DROPS_JOBS, "brpop rpop"),
+    /// A list, or a sorted set if jobs have priorities.
+    HUEY("huey.redis.*", Client.DROPS_JOBS, "brpop rpop bzpopmin zpopmin"),
+    /// A script takes all due jobs.
+    HUEY_SCHEDULE("huey.schedule.*", Client.DROPS_JOBS, "zremrangebyscore"),
+    /// The list of waiting jobs, under the default prefix.
+    BULLMQ("bull:*:wait", Client.RECORDS_JOBS, ""),
+    /// The same for bee-queue.
+    BEE_QUEUE("bq:*:waiting", Client.RECORDS_JOBS, ""),
+    /// Its prefix ends without a colon.
+    LARAVEL("*queues:*", Client.RECORDS_JOBS, "");
+
+    /// The token lists of redis-semaphore, of Sidekiq Enterprise's limiter and of python-redis-lock.
+    private static final List<KeyName> SEMAPHORES = Stream
+            .of("SEMAPHORE:*", "*:AVAILABLE", "lmtr-*", "lock-signal:*").map(KeyName::new).toList();
+    /// BullMQ's and Laravel's workers block on another key than their queue. These are the ends of both.
+    private static final List<Map.Entry<String, String>> WAKE_UP_SUFFIXES = List.of(
+            Map.entry(":wait", ":marker"),
+            Map.entry(":prioritized", ":marker"), Map.entry(":delayed", ":marker"),
+            Map.entry("", ":notify"), Map.entry(":delayed", ":notify"),
+            Map.entry(":reserved", ":notify"));
+    private static final String CELERY_PRIORITY = "\u0006\u0016";
+    private static final List<String> CELERY_KEY_PARTS = List.of("_kombu.binding.", "unacked_index",
+            "unacked_mutex", "celery-task-meta-", CELERY_PRIORITY);
+    private static final Bytes CELERY_MESSAGE_START = Bytes.utf8("{\"body\": \"W");
+    private static final Pattern PRIORITY_SUFFIX = Pattern.compile("[^A-Za-z0-9]{1,3}[0-9]");
+    private static final int KEY_BYTES_MAX = 512;
+    private static final List<LibraryQueue> ALL = List.of(values());
+
+    /// The behaviour of a library's worker or scheduler when a connection fails.
+    public enum Client {
+        /// It runs a job that it has received.
+        KEEPS_JOBS,
+        /// It needs further requests to secure a job, and drops it if they fail.
+        DROPS_JOBS,
+        /// It records the job in the write that takes it, and needs no redelivery.
+        RECORDS_JOBS
+    }
+
+    @SuppressWarnings("ImmutableEnumChecker") // It has only strings.
+    private final KeyName name;
+    private final Client client;
+    @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list.
+    private final List<String> commands;
+
+    /// @param commands see [PopForm#command]
+    LibraryQueue(String name, Client client, String commands) {
+        this.name = new KeyName(name);
+        this.client = client;
+        this.commands = commands.isEmpty() ? List.of() : List.of(commands.split(" ", -1));
+    }
+
+    public Client client() { return client; }
+
+    /// Returns the queue from which its library takes jobs in this way, or null.
+    public static @Nullable LibraryQueue of(Bytes key, PopForm form) {
+        var text = textOf(key);
+        for (var queue : ALL)
+            if (queue.commands.contains(form.command()) && queue.name.matches(text)) return queue;
+        return null;
+    }
+
+    /// Like [#of(Bytes, PopForm)], for all keys of a pop.
+    public static @Nullable LibraryQueue of(List<Bytes> keys, PopForm form) {
+        if (CELERY.commands.contains(form.command()) && hasPriorities(keys)) return CELERY;
+        for (var key : keys) {
+            var queue = of(key, form);
+            if (queue != null) return queue;
+        }
+        return null;
+    }
+
+    /// Celery names each queue, and then each with its priorities. The separator is a setting.
+    private static boolean hasPriorities(List<Bytes> keys) {
+        for (int i = 1; i < keys.size(); i++) {
+            var key = keys.get(i);
+            if (key.length() <= KEY_BYTES_MAX && key.startsWith(keys.getFirst())
+                    && PRIORITY_SUFFIX.matcher(textOf(key).substring(keys.getFirst().length()))
+                            .matches())
+                return true;
+        }
+        return false;
+    }
+
+    /// Returns the queue to which a producer seems to add this job, or null.
+    public static @Nullable LibraryQueue ofPush(Bytes key, Bytes job) {
+        var text = textOf(key);
+        for (var queue : ALL)
+            if (!queue.isSchedule() && queue.name.matches(text)) return queue;
+        return job.startsWith(CELERY_MESSAGE_START) ? CELERY : null;
+    }
+
+    /// Whether a library's scheduler would poll this key.
+    public static boolean isSchedule(Bytes key) {
+        var text = textOf(key);
+        return ALL.stream().anyMatch(queue -> queue.isSchedule() && queue.name.matches(text));
+    }
+
+    private boolean isSchedule() {
+        return this == SIDEKIQ_SCHEDULE || this == SIDEKIQ_RETRY || this == HUEY_SCHEDULE
+                || this == RESQUE_SCHEDULE;
+    }
+
+    /// Whether the key is a list of tokens, in any namespace.
+    public static boolean isSemaphore(Bytes key) {
+        var text = textOf(key);
+        for (var name : SEMAPHORES)
+            if (name.startIn(text) >= 0) return true;
+        return false;
+    }
+
+    /// Whether only Celery uses such a key. The application may put any prefix before it.
+    public static boolean isOfCelery(Bytes key) {
+        return CELERY_KEY_PARTS.stream().anyMatch(textOf(key)::contains);
+    }
+
+    /// Returns the keys that would wake the workers of this queue.
+    public static List<Bytes> wakeUpKeysOf(Bytes queue) {
+        var name = queue.toUtf8();
+        return WAKE_UP_SUFFIXES.stream().filter(each -> name.endsWith(each.getKey()))
+                .map(each -> Bytes.utf8(name.substring(0, name.length() - each.getKey().length())
+                        + each.getValue()))
+                .toList();
+    }
+
+    private static String textOf(Bytes key) {
+        return key.length() > KEY_BYTES_MAX ? "" : new String(key.array(), ISO_8859_1);
+    }
+}
