@@ -59,7 +59,9 @@ public interface KeyValueStore {
             Consumer<? super Outcome> reply) {
         final class Caller implements ReadCaller, PatientCaller {
             @Override
-            public long patienceNanos() { return PatientCaller.patienceOf(reply); }
+            public long patienceNanos() {
+                return PatientCaller.patienceOf(reply);
+            }
 
             @Override
             public void accept(Outcome outcome) {
@@ -67,7 +69,9 @@ public interface KeyValueStore {
             }
 
             @Override
-            public @Nullable Outcome refusal() { return null; }
+            public @Nullable Outcome refusal() {
+                return null;
+            }
         }
         readAll(List.of(), consistency, timeout, new Caller());
     }
@@ -198,7 +202,9 @@ public interface KeyValueStore {
     }
 
     /// Returns for how long this node has seen no progress of a quorum; see [PatientCaller].
-    default long stalledNanos() { return Long.MAX_VALUE; }
+    default long stalledNanos() {
+        return Long.MAX_VALUE;
+    }
 
     /// Returns 0.
     ///

@@ -16,10 +16,14 @@ public interface PatientCaller extends Consumer<Outcome> {
 
     /// Returns a random number that the writes of one pipeline share. Once the leader has failed
     /// one of them, it runs no other.
-    default long pipelineId() { return NO_PIPELINE; }
+    default long pipelineId() {
+        return NO_PIPELINE;
+    }
 
     /// Returns for how long a blocking call has waited before it reached the store.
-    default long waitedNanos() { return 0; }
+    default long waitedNanos() {
+        return 0;
+    }
 
     /// Takes the time that a node has spent on the request, before its outcome. A request can take
     /// several attempts, and a quick one may report nothing.

@@ -36,7 +36,9 @@ public interface ReadCaller extends Consumer<Outcome> {
 
     /// Whether a large result must wait until clients have read earlier ones. The node asks again
     /// after a moment, and the caller limits the wait.
-    default boolean awaitsMemory() { return false; }
+    default boolean awaitsMemory() {
+        return false;
+    }
 
     /// Returns the connection of the read; reads with equal objects share one. A read never sees older data than an
     /// earlier read of the same consistency on its connection, even if both are pending at the same time.

@@ -44,7 +44,9 @@ final class QueuesRoute {
         var settings = RedeliveryScope.of(node.store().settings());
         var queues = report.queues().stream()
                 .filter(queue -> access.allows(Permission.READ, queue.key())).sorted(ORDER)
-                .map(queue -> describe(queue).with("covered", settings.covers(queue.key()) || queue.protection() == Protection.REDELIVERY))
+                .map(queue -> describe(queue).with("covered",
+                        settings.covers(queue.key())
+                                || queue.protection() == Protection.REDELIVERY))
                 .toList();
         boolean readsAllKeys = access.allowsAll(Permission.READ, Bytes.EMPTY);
         boolean needsUpgrade = node.store().cluster().rules().version() < RulesVersion.V7;
@@ -72,7 +74,7 @@ final class QueuesRoute {
     private JsonObject redelivery() {
         var settings = node.store().settings();
         return new JsonObject().with("all", RedeliveryScope.of(settings).coversAll())
-.with("auto", settings.isOn(Setting.REDELIVER_AUTO))
+                .with("auto", settings.isOn(Setting.REDELIVER_AUTO))
                 .with("prefixes", settings.list(Setting.REDELIVER_PREFIXES))
                 .with("exclude", settings.list(Setting.REDELIVER_EXCLUDE))
                 .with("kept_pops", node.redelivery().figures().keptPops());

@@ -55,7 +55,9 @@ final class MixedPipelines {
         world.after(PAUSE, this::checkStoredData);
     }
 
-    boolean isChecked() { return unchecked.isEmpty(); }
+    boolean isChecked() {
+        return unchecked.isEmpty();
+    }
 
     private void keepSending(SimulatedNode host) {
         if (isStopped) return;

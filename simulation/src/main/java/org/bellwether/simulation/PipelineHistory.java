@@ -51,7 +51,9 @@ final class PipelineHistory {
     }
 
     /// The client has read all replies, so its next requests depend on no earlier one.
-    void beginPipeline() { pipelineStarts.set(size()); }
+    void beginPipeline() {
+        pipelineStarts.set(size());
+    }
 
     /// Requires that the stored values agree with all replies, and show a prefix of each pipeline.
     void checkStored(Map<OwnKey, List<Integer>> values) {

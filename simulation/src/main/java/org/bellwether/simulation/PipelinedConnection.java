@@ -123,7 +123,9 @@ final class PipelinedConnection implements RequestOrder.Host {
         });
     }
 
-    boolean needsCheck() { return needsCheck; }
+    boolean needsCheck() {
+        return needsCheck;
+    }
 
     /// Tries to read the keys of the closed connection, on the loop of any node.
     void checkStoredData(Node other) {
@@ -261,19 +263,29 @@ final class PipelinedConnection implements RequestOrder.Host {
     private final class Caller implements PatientCaller {
         private final Consumer<Outcome> done;
 
-        Caller(Consumer<Outcome> done) { this.done = done; }
+        Caller(Consumer<Outcome> done) {
+            this.done = done;
+        }
 
         @Override
-        public long patienceNanos() { return patience.toNanos(); }
+        public long patienceNanos() {
+            return patience.toNanos();
+        }
 
         @Override
-        public long pipelineId() { return order.pipelineId(); }
+        public long pipelineId() {
+            return order.pipelineId();
+        }
 
         @Override
-        public boolean isCancelled(boolean isRepeat) { return order.isHalted(); }
+        public boolean isCancelled(boolean isRepeat) {
+            return order.isHalted();
+        }
 
         @Override
-        public void accept(Outcome outcome) { done.accept(outcome); }
+        public void accept(Outcome outcome) {
+            done.accept(outcome);
+        }
     }
 
     private final class Pending implements OrderedRequest {
@@ -296,7 +308,9 @@ final class PipelinedConnection implements RequestOrder.Host {
                     : isExclusive ? Kind.EXCLUSIVE : Kind.WRITE;
         }
 
-        boolean isWrite() { return kind != Kind.READ; }
+        boolean isWrite() {
+            return kind != Kind.READ;
+        }
 
         /// See [PipelineHistory#add].
         int firstDependent() {

@@ -49,7 +49,8 @@ class IdleNodeTest {
             cluster.write(leader, new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, "jobs")));
             var outcome = new CompletableFuture<Outcome>();
             cluster.node(leader).onLoop(node -> {
-                var delivery = Objects.requireNonNull(node.redelivery().newRecipient().begin(PopTracker.Risk.NONE));
+                var delivery = Objects.requireNonNull(
+                        node.redelivery().newRecipient().begin(PopTracker.Risk.NONE));
                 var call = delivery.keeping(RedisCommands.call("BRPOP", "jobs", "3"));
                 node.store().await(new WaitingCall(0, call), Consistency.LINEARIZABLE,
                         outcome::complete);

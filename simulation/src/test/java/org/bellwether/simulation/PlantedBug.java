@@ -208,7 +208,9 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                         ForwardingScenarios.FAILED_FORWARDS, "there is a hole",
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
-                            public boolean haltsFailedPipelines() { return false; }
+                            public boolean haltsFailedPipelines() {
+                                return false;
+                            }
                         })),
                 new PlantedBug("no receipt for a write without changes",
                         ForwardingScenarios.LOST_REPLIES, "noticed a failover",

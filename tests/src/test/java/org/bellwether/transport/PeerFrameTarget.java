@@ -79,8 +79,10 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new PeerMessage.SnapshotSlice(1, 2, true, PAYLOAD),
                 new PeerMessage.SnapshotGone(1), new PeerMessage.PieceOffer(1, 9),
                 new PeerMessage.PieceRequest(1, 9), new PeerMessage.Piece(1, 6, PAYLOAD),
-                new PeerMessage.Heaps(Map.of(MEMBER.id(), 9L)), new PeerMessage.LeaderBusy(9), new PeerMessage.JobsReturned(MEMBER.id(), "jobs"), new PeerMessage.Withdrawal(1, List.of(2)),
-new PeerMessage.ExecutionTimes(1, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
+                new PeerMessage.Heaps(Map.of(MEMBER.id(), 9L)), new PeerMessage.LeaderBusy(9),
+                new PeerMessage.JobsReturned(MEMBER.id(), "jobs"),
+                new PeerMessage.Withdrawal(1, List.of(2)),
+                new PeerMessage.ExecutionTimes(1, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
     }
 
     private static Stream<Outcome> outcomes() {

@@ -47,7 +47,8 @@ public final class FinalUpload {
 
     /// Begins the upload on a thread of its own.
     ///
-    /// @param unsavedAfter the last valid entry of a log that lacks applied ones; the upload ends there
+    /// @param unsavedAfter the last valid entry of a log that lacks applied ones; the upload ends
+    ///                     there
     /// @return completes normally within [#TIME_MAX]
     public CompletableFuture<Void> start(EntrySource entries, OptionalLong unsavedAfter) {
         long last = unsavedAfter.orElse(applied.index());

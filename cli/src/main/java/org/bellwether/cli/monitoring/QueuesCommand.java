@@ -24,7 +24,7 @@ public final class QueuesCommand implements Runnable {
     static final String PATH = "/v1/queues";
     private static final int WARNING_NAMES_MAX = 5;
     /// These characters need no escape in a shell, and may stand in a list of prefixes.
-private static final String PLAIN_PREFIXES = "[\\w:./@+= -]+";
+    private static final String PLAIN_PREFIXES = "[\\w:./@+= -]+";
 
     @Option(names = "--json", description = "Print the JSON response of `GET /v1/queues`.")
     private boolean json;
@@ -86,23 +86,31 @@ private static final String PLAIN_PREFIXES = "[\\w:./@+= -]+";
     }
 
     private static String advice(Map<?, ?> report) {
-if (!(report.get("redelivery") instanceof Map<?, ?> settings)) return "an administrator can turn on redelivery (see docs/redelivery.md)";
-if (Boolean.FALSE.equals(settings.get("auto"))) return "`bell config redeliver-auto yes` turns on redelivery";
-var names = namesAtRisk(report, false).stream().limit(WARNING_NAMES_MAX).map(name -> name.contains(" ") ? "?" : name);
-var present = settings.get("prefixes") instanceof List<?> all ? all : List.of();
-var prefixes = Stream.concat(present.stream().map(String::valueOf), names).collect(Collectors.joining(" "));
-return (prefixes.matches(PLAIN_PREFIXES) ? "`bell config redeliver-prefixes \"" + prefixes + "\"` turns on redelivery" : "add their prefixes to the setting redeliver-prefixes")
-+ ". Add keys without jobs to redeliver-exclude instead"; }
+        if (!(report.get("redelivery") instanceof Map<?, ?> settings))
+            return "an administrator can turn on redelivery (see docs/redelivery.md)";
+        if (Boolean.FALSE.equals(settings.get("auto")))
+            return "`bell config redeliver-auto yes` turns on redelivery";
+        var names = namesAtRisk(report, false).stream().limit(WARNING_NAMES_MAX)
+                .map(name -> name.contains(" ") ? "?" : name);
+        var present = settings.get("prefixes") instanceof List<?> all ? all : List.of();
+        var prefixes = Stream.concat(present.stream().map(String::valueOf), names)
+                .collect(Collectors.joining(" "));
+        return (prefixes.matches(PLAIN_PREFIXES)
+                ? "`bell config redeliver-prefixes \"" + prefixes + "\"` turns on redelivery"
+                : "add their prefixes to the setting redeliver-prefixes")
+                + ". Add keys without jobs to redeliver-exclude instead";
+    }
 
-private static List<String> namesAtRisk(Map<?, ?> report, boolean isCovered) {
-return NodeJson.objects(report, "queues").stream()
+    private static List<String> namesAtRisk(Map<?, ?> report, boolean isCovered) {
+        return NodeJson.objects(report, "queues").stream()
                 .filter(queue -> Boolean.TRUE.equals(queue.get("at_risk")))
                 .filter(queue -> Boolean.TRUE.equals(queue.get("covered")) == isCovered)
                 .sorted(Comparator.comparingDouble(QueuesCommand::popsPerSecond).reversed())
-                .map(Cells::key).distinct().toList(); }
+                .map(Cells::key).distinct().toList();
+    }
 
-private static void warnOfRisk(Map<?, ?> report, boolean isCovered, String advice) {
-var names = namesAtRisk(report, isCovered);
+    private static void warnOfRisk(Map<?, ?> report, boolean isCovered, String advice) {
+        var names = namesAtRisk(report, isCovered);
         if (names.isEmpty()) return;
         int more = names.size() - WARNING_NAMES_MAX;
         System.out.println("warning: a node failure can lose jobs of "

@@ -46,7 +46,9 @@ class BusyClusterTest {
     }
 
     @AfterEach
-    void stop() throws Exception { ports.close(); }
+    void stop() throws Exception {
+        ports.close();
+    }
 
     private void awaitClient(String part) {
         await(part, () -> new CacheClient(admin).say("CLIENT LIST").contains(part));

@@ -50,7 +50,9 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     }
 
     @Override
-    public long stalledNanos() { return store.stalledNanos(); }
+    public long stalledNanos() {
+        return store.stalledNanos();
+    }
 
     @Override
     public boolean acceptsWrites() {

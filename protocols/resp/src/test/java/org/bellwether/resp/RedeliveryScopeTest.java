@@ -49,9 +49,12 @@ class RedeliveryScopeTest {
     }
 
     @AfterEach
-    void stop() throws Exception { ports.close(); }
+    void stop() throws Exception {
+        ports.close();
+    }
 
-    /// Gives the key one element, and sends the requests, with the key for `#`, on a new connection.
+    /// Gives the key one element, and sends the requests, with the key for `#`, on a new
+    /// connection.
     private RespClient take(String key, String requests) throws IOException {
         boolean isOfMembers = requests.toUpperCase(Locale.ROOT).matches(".*(ZPOP|ZRANGE).*");
         admin.say(isOfMembers ? "ZADD " + key + " 1 job" : "RPUSH " + key + " job");

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives a leader more time while it holds large requests. They can cause a full garbage collection,
 /// which takes longer than an election timeout on a slow CPU. An election would not help, because the
-/// next leader gets the same requests. The same holds while the leader, or a follower that it needs for
-/// a quorum, is [throttled][Throttling]: with a quarter of a core, each pause is four times as long.
+/// next leader gets the same requests. The same holds while the leader, or a follower that it needs
+/// for a quorum, is [throttled][Throttling]: with a quarter of a core, each pause is four times as
+/// long.
 ///
 /// The leader warns its followers at each heartbeat, and they skip ticks for a while. So does the leader,
 /// because its followers replay the same writes. Read leases stay safe: they end by the real clock, and
@@ -50,7 +51,8 @@ final class LeaderStrain {
             warnFollowers(raft);
     }
 
-    /// Warns of throttling. It counts missed ticks too, because [#onHeartbeat] is late on such a node.
+    /// Warns of throttling. It counts missed ticks too, because [#onHeartbeat] is late on such a
+    /// node.
     void onTick(Raft raft, int rulesVersion) {
         ticksSinceWarning += 1L + throttling.missedTicks();
         var leader = raft.leader();

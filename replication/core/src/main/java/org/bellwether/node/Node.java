@@ -139,7 +139,8 @@ public final class Node {
             done.run();
     }
 
-    /// Answers all waiting callers, syncs the log, and closes the transport, the storage and the log.
+    /// Answers all waiting callers, syncs the log, and closes the transport, the storage and the
+    /// log.
     ///
     /// @param closed is called on the loop at the end
     public void close(Runnable closed) {
@@ -164,8 +165,8 @@ public final class Node {
         wiring.logWriter.saveAndStop(raft.commitIndex(), () -> unsavedAfter = OptionalLong.empty());
     }
 
-    /// After [#close], returns the index after which the log may lack applied entries, or still have
-    /// those that they have replaced. Empty once all are synced. Any thread may call it.
+    /// After [#close], returns the index after which the log may lack applied entries, or still
+    /// have those that they have replaced. Empty once all are synced. Any thread may call it.
     public OptionalLong unsavedAfter() {
         return unsavedAfter;
     }
@@ -307,8 +308,8 @@ public final class Node {
         wiring.areClientsBehind = areBehind;
     }
 
-    /// Lets the status of the cluster say when this node's clients wait for admission. Called before
-    /// the start.
+    /// Lets the status of the cluster say when this node's clients wait for admission. Called
+    /// before the start.
     public void reportWaitingClientsIf(BooleanSupplier doClientsWait) {
         wiring.cluster.reportWaitingClientsIf(doClientsWait);
     }

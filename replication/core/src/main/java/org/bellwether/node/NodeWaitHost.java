@@ -44,7 +44,9 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     }
 
     @Override
-    public long stalledNanos() { return context.stalledNanos(); }
+    public long stalledNanos() {
+        return context.stalledNanos();
+    }
 
     @Override
     public boolean acceptsWrites() {

@@ -284,7 +284,9 @@ final class NodeWiring {
         }
 
         @Override
-        public long stalledNanos() { return progress.stalledNanos(); }
+        public long stalledNanos() {
+            return progress.stalledNanos();
+        }
 
         @Override
         public boolean awaitsReplies() {

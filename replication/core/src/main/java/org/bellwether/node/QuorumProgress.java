@@ -37,7 +37,9 @@ final class QuorumProgress {
     }
 
     /// Returns the time as of the last heartbeat.
-    long stalledNanos() { return stalledNanos; }
+    long stalledNanos() {
+        return stalledNanos;
+    }
 
     void onHeartbeat(Raft raft, long nowNanos) {
         // A pause of this process says little about the quorum.

@@ -68,12 +68,12 @@ public sealed interface PeerMessage {
     /// @param index position of the command in the forward
     record Answer(int index, Outcome outcome) {}
 
-    /// Asks the leader to drop these writes of a [Forward], unless it has begun to execute them. Sent
-    /// only under version 8 of the rules.
+    /// Asks the leader to drop these writes of a [Forward], unless it has begun to execute them.
+    /// Sent only under version 8 of the rules.
     record Withdrawal(long id, List<Integer> indexes) implements PeerMessage {}
 
-    /// The time that the leader has spent on writes of a [Forward] that names its callers. It leaves
-    /// with their entry, because a receipt can answer a caller before the reply does.
+    /// The time that the leader has spent on writes of a [Forward] that names its callers. It
+    /// leaves with their entry, because a receipt can answer a caller before the reply does.
     record ExecutionTimes(long id, List<ExecutionTime> times) implements PeerMessage {}
 
     /// @param index position of the command in the forward
@@ -111,7 +111,8 @@ public sealed interface PeerMessage {
     /// @param unsyncedMillis how long the oldest unsynced write has been waiting; 0 if there is none
     /// @param full           whether the node accepts only writes for which space is reserved
     /// @param starved        whether the node gets too little processor time
-    /// @param hasWaitingClients whether clients wait for admission; only under version 8 of the rules
+    /// @param hasWaitingClients whether clients wait for admission; only under version 8 of the
+    ///                          rules
     record Health(int unsyncedMillis, boolean full, boolean starved,
             boolean hasWaitingClients) implements OfNodes {
         public Health(int unsyncedMillis, boolean full, boolean starved) {
@@ -257,8 +258,8 @@ public sealed interface PeerMessage {
     /// version 6 of the rules.
     record RequestDropped() implements PeerMessage {}
 
-    /// The sender may pause, because it holds large requests or is throttled. A leader sends this from
-    /// version 6 of the rules, and a follower from version 8.
+    /// The sender may pause, because it holds large requests or is throttled. A leader sends this
+    /// from version 6 of the rules, and a follower from version 8.
     record Strained() implements PeerMessage {}
 
     /// The leader of this term has handed over, and executes no more renewals. Sent only under version 6

@@ -9,8 +9,8 @@ public sealed interface Event {
     /// One tick of time has passed. The core has no other clock.
     record Tick() implements Event {}
 
-    /// This node stood still for this many ticks. They bring a leader's next heartbeat nearer, because
-    /// its followers may have counted them. They count for no timeout.
+    /// This node stood still for this many ticks. They bring a leader's next heartbeat nearer,
+    /// because its followers may have counted them. They count for no timeout.
     record TicksMissed(int ticks) implements Event {}
 
     /// The leader may pause soon, so its silence must not cause an early election.

@@ -41,12 +41,13 @@ record DeclaredSettings(Declaration file, List<Setting> waiting) {
         if (isAmbiguous(Setting.MAXMEMORY_PREFIXES, changes)) holdEviction(changes, current);
         if (isSkipped(Setting.REDELIVER_EXCLUDE, changes)) {
             changes.remove(Setting.REDELIVER_ALL);
-changes.remove(Setting.REDELIVER_AUTO);
+            changes.remove(Setting.REDELIVER_AUTO);
             changes.remove(Setting.REDELIVER_PREFIXES);
-        } else if (isSkipped(Setting.REDELIVER_ALL, changes) || isSkipped(Setting.REDELIVER_AUTO, changes)
+        } else if (isSkipped(Setting.REDELIVER_ALL, changes)
+                || isSkipped(Setting.REDELIVER_AUTO, changes)
                 || isSkipped(Setting.REDELIVER_PREFIXES, changes)) {
             changes.remove(Setting.REDELIVER_ALL, "no");
-changes.remove(Setting.REDELIVER_AUTO, "no");
+            changes.remove(Setting.REDELIVER_AUTO, "no");
             for (var list : List.of(Setting.REDELIVER_PREFIXES, Setting.REDELIVER_EXCLUDE)) {
                 changes.computeIfPresent(list,
                         (_, value) -> withPlainPrefixes(current.get(list), value));

@@ -52,15 +52,20 @@ final class Version8Encodings {
                 reply(new Result.Performed(List.of(FOUND, refused, STEPS), false, true, 10)));
         samples.add("declined step", reply(Result.Performed.NOTHING));
         addReceipts(samples);
-samples.add("forward with callers", new PeerMessage.Forward(9, Addressee.leaderOf(2), 3, Ack.QUORUM, List.of(new byte[] {1}), 8, List.of(new PeerMessage.Forward.Caller(true, 7))));
-samples.add("jobs returned", new PeerMessage.JobsReturned(NODE, "text"));
-samples.add("redelivered pops", PopRelease.REDELIVER_POPS.of(List.of(new PopId(NODE, 3))));
-samples.add("cancelled pops", PopRelease.CANCEL_PUSHED.of(List.of(new PopId(NODE, 3))));
-samples.add("result of a redelivery", reply(new ReturnedJobs(1, new TreeMap<>(Map.of("'q'", 2L))).asResult()));
-samples.add("withdrawal", new PeerMessage.Withdrawal(9, List.of(1, 2)));
-samples.add("execution times", new PeerMessage.ExecutionTimes(9, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
-samples.add("health with waiting clients", new PeerMessage.Health(1, false, false, true));
-return samples.entries();
+        samples.add("forward with callers",
+                new PeerMessage.Forward(9, Addressee.leaderOf(2), 3, Ack.QUORUM,
+                        List.of(new byte[]{1}), 8,
+                        List.of(new PeerMessage.Forward.Caller(true, 7))));
+        samples.add("jobs returned", new PeerMessage.JobsReturned(NODE, "text"));
+        samples.add("redelivered pops", PopRelease.REDELIVER_POPS.of(List.of(new PopId(NODE, 3))));
+        samples.add("cancelled pops", PopRelease.CANCEL_PUSHED.of(List.of(new PopId(NODE, 3))));
+        samples.add("result of a redelivery",
+                reply(new ReturnedJobs(1, new TreeMap<>(Map.of("'q'", 2L))).asResult()));
+        samples.add("withdrawal", new PeerMessage.Withdrawal(9, List.of(1, 2)));
+        samples.add("execution times",
+                new PeerMessage.ExecutionTimes(9, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
+        samples.add("health with waiting clients", new PeerMessage.Health(1, false, false, true));
+        return samples.entries();
     }
 
     private static void addReceipts(EncodingSamples samples) {

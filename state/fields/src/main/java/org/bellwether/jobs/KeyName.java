@@ -11,7 +11,9 @@ record KeyName(List<String> parts) {
     private static final Pattern RECORD_ID = Pattern
             .compile("(^|:)([0-9]+|[0-9a-fA-F-]{16,})(:|$)");
 
-    KeyName(String pattern) { this(List.of(pattern.split("\\*", -1))); }
+    KeyName(String pattern) {
+        this(List.of(pattern.split("\\*", -1)));
+    }
 
     /// Whether the key has this name, after a namespace at most.
     boolean matches(String key) {

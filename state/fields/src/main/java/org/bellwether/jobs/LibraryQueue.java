@@ -39,10 +39,12 @@ public enum LibraryQueue {
     /// Its prefix ends without a colon.
     LARAVEL("*queues:*", Client.RECORDS_JOBS, "");
 
-    /// The token lists of redis-semaphore, of Sidekiq Enterprise's limiter and of python-redis-lock.
+    /// The token lists of redis-semaphore, of Sidekiq Enterprise's limiter and of
+    /// python-redis-lock.
     private static final List<KeyName> SEMAPHORES = Stream
             .of("SEMAPHORE:*", "*:AVAILABLE", "lmtr-*", "lock-signal:*").map(KeyName::new).toList();
-    /// BullMQ's and Laravel's workers block on another key than their queue. These are the ends of both.
+    /// BullMQ's and Laravel's workers block on another key than their queue. These are the ends of
+    /// both.
     private static final List<Map.Entry<String, String>> WAKE_UP_SUFFIXES = List.of(
             Map.entry(":wait", ":marker"),
             Map.entry(":prioritized", ":marker"), Map.entry(":delayed", ":marker"),
@@ -79,7 +81,9 @@ public enum LibraryQueue {
         this.commands = commands.isEmpty() ? List.of() : List.of(commands.split(" ", -1));
     }
 
-    public Client client() { return client; }
+    public Client client() {
+        return client;
+    }
 
     /// Returns the queue from which its library takes jobs in this way, or null.
     public static @Nullable LibraryQueue of(Bytes key, PopForm form) {

@@ -30,7 +30,8 @@ public interface PopTracker {
 
     PoppingClient newRecipient();
 
-    /// Returns the step that cancels the elements of these pops which its transaction has pushed back.
+    /// Returns the step that cancels the elements of these pops which its transaction has pushed
+    /// back.
     Step cancellingPushed(List<PopId> pops);
 
     /// Counts a pop that runs without protection, because it exceeds a limit.

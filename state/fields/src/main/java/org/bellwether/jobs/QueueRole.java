@@ -26,14 +26,22 @@ public enum QueueRole {
     /// Any other command.
     NONE;
 
-    public boolean isRead() { return this == READ || this == SCORE_READ; }
+    public boolean isRead() {
+        return this == READ || this == SCORE_READ;
+    }
 
-    public boolean isRemoval() { return this == REMOVAL || this == MEMBER_REMOVAL; }
+    public boolean isRemoval() {
+        return this == REMOVAL || this == MEMBER_REMOVAL;
+    }
 
     /// Whether a taken job stays stored.
-    public boolean isMove() { return this == LIST_MOVE || this == GROUP_READ; }
+    public boolean isMove() {
+        return this == LIST_MOVE || this == GROUP_READ;
+    }
 
-    public boolean isAddition() { return this == LIST_PUSH || this == ADDITION; }
+    public boolean isAddition() {
+        return this == LIST_PUSH || this == ADDITION;
+    }
 
     public boolean isPop() {
         return this == LIST_POP || this == MEMBER_POP;

@@ -28,7 +28,9 @@ public record RedeliveryScope(boolean isAuto, boolean coversAll, List<Bytes> pre
     }
 
     /// Whether the keys from which workers take jobs are safe from eviction, without a prefix.
-    public boolean protectsKnownQueues() { return isAuto || coversAll; }
+    public boolean protectsKnownQueues() {
+        return isAuto || coversAll;
+    }
 
     /// Whether every pop from this key has redelivery.
     public boolean covers(Bytes key) {

@@ -128,7 +128,9 @@ public class RequestOrder {
     }
 
     /// Whether requests wait, or may come back from a sequence.
-    public boolean hasRequestsToStart() { return !waiting.isEmpty() || awaitsSequence(); }
+    public boolean hasRequestsToStart() {
+        return !waiting.isEmpty() || awaitsSequence();
+    }
 
     /// Whether a sequence is on its way.
     public boolean awaitsSequence() {
@@ -153,7 +155,9 @@ public class RequestOrder {
     }
 
     /// Whether a write has failed, so that no other may run.
-    public boolean isHalted() { return failure != null; }
+    public boolean isHalted() {
+        return failure != null;
+    }
 
     /// Begins a new pipeline, once all requests of a halted one have their replies.
     public void resume() {

@@ -47,7 +47,9 @@ final class SentSequence implements RequestOrder.SequenceCaller {
     }
 
     @Override
-    public void accept(Outcome arrived) { done.accept(this, arrived); }
+    public void accept(Outcome arrived) {
+        done.accept(this, arrived);
+    }
 
     private boolean hasStep(int index) {
         return index < lastPublisher || requests.get(index).kind() != OrderedRequest.Kind.MESSAGE;

@@ -174,7 +174,9 @@ final class CallRunner {
                 journal);
     }
 
-    QueueRole roleOf(StoreCall call) { return table.roleOf(call); }
+    QueueRole roleOf(StoreCall call) {
+        return table.roleOf(call);
+    }
 
     private Function<CommandScope, Result> taskOf(StoreCall call) {
         return scope -> {

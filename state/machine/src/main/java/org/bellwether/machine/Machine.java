@@ -274,7 +274,9 @@ public final class Machine implements ChangeFeed {
     }
 
     /// See [KeptPops#isOfLists].
-    public boolean isPopOfLists(PopId id) { return KeptPops.isOfLists(applied, id); }
+    public boolean isPopOfLists(PopId id) {
+        return KeptPops.isOfLists(applied, id);
+    }
 
     /// See [HistoryPage#read].
     public HistoryPage historyPage(int history, long number) {

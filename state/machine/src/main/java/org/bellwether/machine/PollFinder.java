@@ -113,5 +113,7 @@ final class PollFinder {
                 || Math.abs(time / 1000 - nowSeconds) < CLOCK_TOLERANCE_SECONDS;
     }
 
-    private void add(Poll poll) { if (polls.size() < POLLS_MAX) polls.add(poll); }
+    private void add(Poll poll) {
+        if (polls.size() < POLLS_MAX) polls.add(poll);
+    }
 }

@@ -13,8 +13,9 @@ import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.tree.Work;
 
-/// The elements that one write has pushed to lists with kept pops. If the same connection has popped
-/// such an element, it is a token that comes back, and must not return a second time (ADR 32).
+/// The elements that one write has pushed to lists with kept pops. If the same connection has
+/// popped such an element, it is a token that comes back, and must not return a second time (ADR
+/// 32).
 final class PushedElements {
     private static final int ELEMENTS_MAX = 16_384;
     /// The rest of a pop goes into the log again, so a larger one stays whole.

@@ -128,7 +128,9 @@ final class WriteTakes implements TakeListener {
     }
 
     /// See [PushedElements#cancelIn].
-    void cancelPushed(List<PopId> pops) { pushed.cancelIn(pops); }
+    void cancelPushed(List<PopId> pops) {
+        pushed.cancelIn(pops);
+    }
 
     /// Called for a change that is no command.
     void onOtherChange() {

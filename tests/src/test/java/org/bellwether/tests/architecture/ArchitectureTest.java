@@ -66,7 +66,7 @@ class ArchitectureTest {
             module("lua").uses("lua.library", "lua.syntax", "lua.tree", "lua.value").outside(JDK),
             module("fields").uses("api").outside(JDK),
             module("jobs").uses("fields", "api").outside(JDK),
-module("request").uses("fields", "api").outside(JDK),
+            module("request").uses("fields", "api").outside(JDK),
             module("raft").uses("fields", "api").outside(JDK),
             module("disk").outside(JDK, SLF4J),
             module("memory").uses("api").outside(JDK),
@@ -168,12 +168,18 @@ module("request").uses("fields", "api").outside(JDK),
                             "transport", "machine",
                             "machine.call", "machine.keyspace", "machine.tree", "api")
                     .outside(JDK),
-            module("node.redelivery").uses("jobs").uses("node.context", "node.config", "node.loop", "transport",
-                    "machine", "machine.call", "machine.keyspace", "request", "fields", "storage",
-                    "raft", "api").outside(JDK, SLF4J),
-            module("node.queues").uses("jobs").uses("node.state", "node.context", "node.loop", "transport",
-                    "machine", "machine.call", "machine.keyspace", "machine.scope", "machine.tree",
-                    "request", "storage", "memory", "fields", "raft", "api").outside(JDK, SLF4J),
+            module("node.redelivery").uses("jobs")
+                    .uses("node.context", "node.config", "node.loop", "transport",
+                            "machine", "machine.call", "machine.keyspace", "request", "fields",
+                            "storage",
+                            "raft", "api")
+                    .outside(JDK, SLF4J),
+            module("node.queues").uses("jobs")
+                    .uses("node.state", "node.context", "node.loop", "transport",
+                            "machine", "machine.call", "machine.keyspace", "machine.scope",
+                            "machine.tree",
+                            "request", "storage", "memory", "fields", "raft", "api")
+                    .outside(JDK, SLF4J),
             module("node").uses("memory").uses("node.watches", "node.redelivery", "node.queues")
                     .uses("request", "node.waits", "node.writes", "node.reads", "node.membership",
                             "node.state", "node.log", "node.requests", "node.context",
@@ -238,13 +244,15 @@ module("request").uses("fields", "api").outside(JDK),
             respPart("resp.protocol").outside(NETTY),
             respPart("resp.statistics"),
             respPart("resp.config").uses("memory", "frontend.security"),
-            respPart("resp.session").uses("jobs").uses("resp.config", "redis.dump", "archive.exporting"),
+            respPart("resp.session").uses("jobs").uses("resp.config", "redis.dump",
+                    "archive.exporting"),
             respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J, NETTY),
             respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
                     "resp.protocol", "frontend.security", "fields"),
             respPart("resp.permissions").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
-            respPart("resp.connection").uses("jobs").uses("resp.session", "resp.config").uses("memory")
+            respPart("resp.connection").uses("jobs").uses("resp.session", "resp.config")
+                    .uses("memory")
                     .uses("request", "fields")
                     .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
@@ -266,7 +274,8 @@ module("request").uses("fields", "api").outside(JDK),
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("resp.commands").uses("jobs").uses("resp.listing", "resp.session", "resp.config")
+            respPart("resp.commands").uses("jobs")
+                    .uses("resp.listing", "resp.session", "resp.config")
                     .uses("memory").uses("request")
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
@@ -310,7 +319,8 @@ module("request").uses("fields", "api").outside(JDK),
                     .outside(JDK, SLF4J),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
                     "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
-            module("server").uses("jobs").uses("checks").uses("server.declared", "node.bootstrap").uses("memory")
+            module("server").uses("jobs").uses("checks").uses("server.declared", "node.bootstrap")
+                    .uses("memory")
                     .uses("node.redelivery", "legacy", "node.writes")
                     .uses("node.queues", "machine.keyspace")
                     .uses("archive.exporting", "archive.backups", "http.exchange",
@@ -344,7 +354,8 @@ module("request").uses("fields", "api").outside(JDK),
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("redis", "simulation.history", "api")
                     .outside(JDK),
-            module("simulation").uses("jobs").uses("node.redelivery", "node.membership", "legacy", "fields")
+            module("simulation").uses("jobs")
+                    .uses("node.redelivery", "node.membership", "legacy", "fields")
                     .uses("redis", "machine.call", "request", "simulation.collections",
                             "simulation.history", "node", "node.writes",
                             "node.reads", "node.state", "node.context", "node.config", "node.loop",

@@ -100,10 +100,10 @@ class QueuesCommandTest {
                 "redelivery list 0 queue:\\x1b\\xff", "excluded list 0 tokens"))
             assertSays(part, table);
         assertSays("jobs of 'default'; `bell config redeliver-auto yes`", bell("status"));
-bell("config redeliver-auto yes");
-assertSays("`bell config redeliver-prefixes \"queue: default\"`", bell("status"));
+        bell("config redeliver-auto yes");
+        assertSays("`bell config redeliver-prefixes \"queue: default\"`", bell("status"));
 
-bell("config redeliver-all yes");
+        bell("config redeliver-all yes");
         assertFalse(bell("status").contains("lose jobs"));
     }
 

@@ -59,7 +59,8 @@ final class ControlGroup implements AutoCloseable {
         Files.writeString(quota, "" + Math.round(cores * CPU_PERIOD_MICROS));
     }
 
-    /// The signal that interrupts a test run does not reach these processes, which have their own session.
+    /// The signal that interrupts a test run does not reach these processes, which have their own
+    /// session.
     private void removeIfLeft() {
         if (!Files.exists(dir)) return;
         try {
@@ -75,8 +76,9 @@ final class ControlGroup implements AutoCloseable {
         }
     }
 
-    /// Returns the words before a command that runs in this group, with the environment of `./bell`.
-    /// As a session of its own, it gets an equal share of the CPU, however many threads the others have.
+    /// Returns the words before a command that runs in this group, with the environment of
+    /// `./bell`. As a session of its own, it gets an equal share of the CPU, however many threads
+    /// the others have.
     List<String> prefix() {
         var enter = dirs.stream().map(each -> "echo $$ >'" + each + "/cgroup.procs'; ")
                 .collect(Collectors.joining());

@@ -70,7 +70,9 @@ public final class ClientQuota {
     }
 
     /// Whether answered requests hold reservations until their replies have left.
-    public boolean hasLargeReplies() { return !answered.isEmpty(); }
+    public boolean hasLargeReplies() {
+        return !answered.isEmpty();
+    }
 
     /// Releases the reservations of the answered requests as soon as their replies have left.
     public void onRepliesWritten(Channel channel) {

@@ -51,7 +51,9 @@ public final class ClientWrites {
     }
 
     /// Whether a large request that has arrived in part must wait for others.
-    public boolean isPaused() { return paused; }
+    public boolean isPaused() {
+        return paused;
+    }
 
     /// Called after each read.
     ///
@@ -126,7 +128,9 @@ public final class ClientWrites {
         return closed;
     }
 
-    public boolean hasInputEnded() { return inputEndedNanos != null; }
+    public boolean hasInputEnded() {
+        return inputEndedNanos != null;
+    }
 
     /// Whether the client will not read the reply to a request that it sent at this time.
     public boolean hasGivenUp(long sentNanos) {

@@ -221,7 +221,9 @@ public final class WriteQueue {
         }
 
         @Override
-        public long pipelineId() { return caller == null ? NO_PIPELINE : caller.pipelineId(); }
+        public long pipelineId() {
+            return caller == null ? NO_PIPELINE : caller.pipelineId();
+        }
 
         @Override
         public void onExecuted(int step, long nanos) {

@@ -26,7 +26,11 @@ final class Admission {
         return nanos <= SHARE_NANOS_MIN || nanos * busyConnections <= WINDOW_NANOS;
     }
 
-    void onBusy() { busyConnections++; }
+    void onBusy() {
+        busyConnections++;
+    }
 
-    void onIdle() { busyConnections--; }
+    void onIdle() {
+        busyConnections--;
+    }
 }

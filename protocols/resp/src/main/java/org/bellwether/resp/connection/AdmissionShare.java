@@ -23,7 +23,9 @@ public final class AdmissionShare {
     private long newScriptNanos = NEW_SCRIPT_NANOS_MAX;
     private long heldNanos;
 
-    AdmissionShare(Admission admission) { this.admission = admission; }
+    AdmissionShare(Admission admission) {
+        this.admission = admission;
+    }
 
     boolean hasPermitFor(RespRequest next) {
         return heldNanos == 0 || admission.fitsIntoShare(heldNanos + costOf(next));
@@ -100,5 +102,7 @@ public final class AdmissionShare {
     }
 
     /// The first argument is the text, the SHA-1 or the name of the function.
-    private static int hashOf(Arguments call) { return Arrays.hashCode(call.raw(1)); }
+    private static int hashOf(Arguments call) {
+        return Arrays.hashCode(call.raw(1));
+    }
 }

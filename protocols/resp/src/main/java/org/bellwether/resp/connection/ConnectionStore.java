@@ -118,16 +118,24 @@ final class ConnectionStore implements RequestOrder.Host {
     public void send(Sequence sequence, RequestOrder.SequenceCaller done) {
         write(sequence, RespRequest.TIMEOUT, new PatientCaller() {
             @Override
-            public long patienceNanos() { return RespRequest.TIMEOUT.toNanos(); }
+            public long patienceNanos() {
+                return RespRequest.TIMEOUT.toNanos();
+            }
 
             @Override
-            public long pipelineId() { return order.pipelineId(); }
+            public long pipelineId() {
+                return order.pipelineId();
+            }
 
             @Override
-            public boolean isCancelled(boolean isRepeat) { return drops(lastPop, isRepeat); }
+            public boolean isCancelled(boolean isRepeat) {
+                return drops(lastPop, isRepeat);
+            }
 
             @Override
-            public void onExecuted(int step, long nanos) { done.onExecuted(step, nanos); }
+            public void onExecuted(int step, long nanos) {
+                done.onExecuted(step, nanos);
+            }
 
             @Override
             public void accept(Outcome outcome) {
@@ -172,9 +180,13 @@ final class ConnectionStore implements RequestOrder.Host {
 
     // A client that leaves.
 
-    void onArrived(RespRequest request) { isWorker = isWorker || isPop(request); }
+    void onArrived(RespRequest request) {
+        isWorker = isWorker || isPop(request);
+    }
 
-    void onWrite(RespRequest request) { if (isPop(request)) lastPop = request; }
+    void onWrite(RespRequest request) {
+        if (isPop(request)) lastPop = request;
+    }
 
     boolean isPop(RespRequest request) {
         return request.queueRole().isPop() || connection.pops().isPoppingScript(request)

@@ -11,7 +11,9 @@ final class CostEstimates {
     private int[] averageNanos = {};
 
     /// @param slots a power of two
-    CostEstimates(int slots) { this.slots = slots; }
+    CostEstimates(int slots) {
+        this.slots = slots;
+    }
 
     long nanosOf(int hash) {
         int slot = slotOf(hash);
@@ -32,5 +34,7 @@ final class CostEstimates {
                 hash)] = (int) (before == UNKNOWN ? counted : (3 * before + counted) / 4);
     }
 
-    private int slotOf(int hash) { return (hash ^ hash >>> 16) & (slots - 1); }
+    private int slotOf(int hash) {
+        return (hash ^ hash >>> 16) & (slots - 1);
+    }
 }

@@ -53,7 +53,9 @@ final class HeldElements {
     }
 
     /// Returns the pops that a script may give back.
-    List<PopId> latest() { return isEmpty() ? List.of() : latest(SCRIPT_POPS_MAX, _ -> true); }
+    List<PopId> latest() {
+        return isEmpty() ? List.of() : latest(SCRIPT_POPS_MAX, _ -> true);
+    }
 
     private List<PopId> latest(int countMax, Predicate<HeldPop> matches) {
         var ids = new ArrayList<PopId>();

@@ -129,10 +129,14 @@ final class PendingRequests {
     }
 
     /// Called when the connection has closed.
-    void returnPermits() { started.forEach(share::returnPermit); }
+    void returnPermits() {
+        started.forEach(share::returnPermit);
+    }
 
     /// Lets requests start without permits, because the connection closes.
-    void waivePermits() { isLastChance = true; }
+    void waivePermits() {
+        isLastChance = true;
+    }
 
     boolean isIdle() {
         return started.isEmpty();

@@ -9,14 +9,22 @@ import org.bellwether.api.PatientCaller;
 record RequestCaller(RespRequest request, long waitedNanos,
         Consumer<? super Outcome> done) implements PatientCaller {
     @Override
-    public long patienceNanos() { return RespRequest.TIMEOUT.toNanos(); }
+    public long patienceNanos() {
+        return RespRequest.TIMEOUT.toNanos();
+    }
 
     @Override
-    public boolean isCancelled(boolean isRepeat) { return !request.isWanted(); }
+    public boolean isCancelled(boolean isRepeat) {
+        return !request.isWanted();
+    }
 
     @Override
-    public void onExecuted(int step, long nanos) { request.addExecutionTime(nanos); }
+    public void onExecuted(int step, long nanos) {
+        request.addExecutionTime(nanos);
+    }
 
     @Override
-    public void accept(Outcome outcome) { done.accept(outcome); }
+    public void accept(Outcome outcome) {
+        done.accept(outcome);
+    }
 }

@@ -430,8 +430,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return true;
     }
 
-    /// Called before the error of a write that has failed because of the cluster. Requests behind it
-    /// must not run, and only a closed connection tells the client where its pipeline has ended.
+    /// Called before the error of a write that has failed because of the cluster. Requests behind
+    /// it must not run, and only a closed connection tells the client where its pipeline has ended.
     ///
     /// @return whether there are such requests
     boolean endPipeline() {
@@ -469,7 +469,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Whether nothing has arrived behind the only request. If that fails, [#endPipeline] must know
     /// whether anything follows.
-    private boolean mayBeLastRequest() { return pending.size() == 1 && !reader.isUnderway(); }
+    private boolean mayBeLastRequest() {
+        return pending.size() == 1 && !reader.isUnderway();
+    }
 
     /// Whether nothing more is read from the socket for the moment.
     private boolean isFull() {
@@ -646,9 +648,13 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return pending.readsAnswered();
     }
 
-    ClientTotals totals() { return totals; }
+    ClientTotals totals() {
+        return totals;
+    }
 
-    boolean isCelery() { return celery.isCelery(); }
+    boolean isCelery() {
+        return celery.isCelery();
+    }
 
     ConnectionPops pops() {
         return pops;
@@ -665,7 +671,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         pending.onWaitEnded(request);
     }
 
-    public AdmissionShare share() { return share; }
+    public AdmissionShare share() {
+        return share;
+    }
 
     /// Whether a request waits because the store is busy with earlier ones.
     boolean waitsForTurn(long nowNanos) {

@@ -286,7 +286,9 @@ public final class RespPortState {
         return getBatches;
     }
 
-    Admission admission() { return admission; }
+    Admission admission() {
+        return admission;
+    }
 
     WriteQueue writes() {
         return writes;

@@ -543,7 +543,9 @@ public final class RespRequest implements Consumer<Outcome> {
     }
 
     /// Whether this is a started `EXEC` with a pop among its commands.
-    boolean isPoppingExec() { return isPoppingExec; }
+    boolean isPoppingExec() {
+        return isPoppingExec;
+    }
 
     void onStarting() {
         isPoppingExec = isExec
@@ -628,12 +630,18 @@ public final class RespRequest implements Consumer<Outcome> {
     }
 
     /// Whether the request has halted its pipeline, or is a write behind one that has.
-    boolean isFailedWrite() { return writes && isInterrupted(); }
+    boolean isFailedWrite() {
+        return writes && isInterrupted();
+    }
 
-    void addExecutionTime(long nanos) { executionNanos += nanos; }
+    void addExecutionTime(long nanos) {
+        executionNanos += nanos;
+    }
 
     /// Returns the time that the nodes have spent on the request, without its waits.
-    public long executionNanos() { return executionNanos; }
+    public long executionNanos() {
+        return executionNanos;
+    }
 
     /// Whether the reply is dropped, because the client has switched replies off.
     boolean isMute() {

@@ -77,10 +77,14 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
     }
 
     @Override
-    public long patienceNanos() { return request.timeout().toNanos(); }
+    public long patienceNanos() {
+        return request.timeout().toNanos();
+    }
 
     @Override
-    public final long pipelineId() { return connection().store().order().pipelineId(); }
+    public final long pipelineId() {
+        return connection().store().order().pipelineId();
+    }
 
     @Override
     public final boolean isCancelled(boolean isRepeat) {
@@ -88,10 +92,14 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
     }
 
     @Override
-    public final void onExecuted(int step, long nanos) { addExecutionTime(nanos); }
+    public final void onExecuted(int step, long nanos) {
+        addExecutionTime(nanos);
+    }
 
     @Override
-    public final void addExecutionTime(long nanos) { request.addExecutionTime(nanos); }
+    public final void addExecutionTime(long nanos) {
+        request.addExecutionTime(nanos);
+    }
 
     /// A large value has its memory reserved.
     @Override

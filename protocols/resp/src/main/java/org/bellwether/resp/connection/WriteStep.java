@@ -30,7 +30,9 @@ final class WriteStep extends StoreStep {
     }
 
     @Override
-    public long patienceNanos() { return timeout.toNanos(); }
+    public long patienceNanos() {
+        return timeout.toNanos();
+    }
 
     @Override
     public boolean isLocal() {

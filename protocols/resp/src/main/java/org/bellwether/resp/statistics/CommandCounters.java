@@ -37,7 +37,9 @@ public final class CommandCounters {
     }
 
     /// Returns the sum of the times from the start of the calls to their replies.
-    public long latencyMicros() { return latencyMicros; }
+    public long latencyMicros() {
+        return latencyMicros;
+    }
 
     /// Returns the number of requests that were refused before they ran. They are no calls.
     public long rejected() {

@@ -70,7 +70,10 @@ public final class FailureWatch {
 
     /// Notes a failure of this node, after which a proxy or a client may close connections with
     /// replies in flight.
-    public void noteOwnFailure() { noteFailure(); noteOwnTrouble(); }
+    public void noteOwnFailure() {
+        noteFailure();
+        noteOwnTrouble();
+    }
 
     private void noteOwnTrouble() {
         if (nowNanos >= ownCalmFromNanos) ownFailureStartNanos = nowNanos;
@@ -78,9 +81,13 @@ public final class FailureWatch {
     }
 
     /// Like [#hasFailureAround], if this node may be the one that has failed.
-    boolean hasOwnFailureAround(long nanos) { return nanos < ownCalmFromNanos; }
+    boolean hasOwnFailureAround(long nanos) {
+        return nanos < ownCalmFromNanos;
+    }
 
-    long ownFailureStartNanos() { return ownFailureStartNanos; }
+    long ownFailureStartNanos() {
+        return ownFailureStartNanos;
+    }
 
     public void onTick() {
         long step = nowNanos == 0 ? 1 : loop.nanoTime() - readNanos;

@@ -57,7 +57,9 @@ public final class PopDelivery implements TrackedPop {
         this.id = id;
     }
 
-    State state() { return state; }
+    State state() {
+        return state;
+    }
 
     void moveTo(State next) {
         if (!next.mayFollow(state))
@@ -66,7 +68,9 @@ public final class PopDelivery implements TrackedPop {
     }
 
     @Override
-    public boolean hasEnded() { return state == State.CONFIRMED || state == State.GIVEN_UP; }
+    public boolean hasEnded() {
+        return state == State.CONFIRMED || state == State.GIVEN_UP;
+    }
 
     /// Whether a failure can have cost the client its job although the reply was sent: that of this
     /// node for any client, and that of any node for a client that needs further requests.

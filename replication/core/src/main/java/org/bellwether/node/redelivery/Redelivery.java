@@ -136,7 +136,9 @@ public final class Redelivery implements PopTracker {
     }
 
     @Override
-    public Step cancellingPushed(List<PopId> pops) { return PopRelease.CANCEL_PUSHED.of(pops); }
+    public Step cancellingPushed(List<PopId> pops) {
+        return PopRelease.CANCEL_PUSHED.of(pops);
+    }
 
     @Override
     public void onRequestDropped() {
@@ -166,7 +168,9 @@ public final class Redelivery implements PopTracker {
         return known.size() >= Limits.KEPT_POPS_MAX / 2 || kept.bytes() >= keptBytesMax / 2;
     }
 
-    Machine machine() { return parts.machine(); }
+    Machine machine() {
+        return parts.machine();
+    }
 
     void sent(PopDelivery pop) {
         pop.moveTo(State.SENT);
@@ -231,7 +235,9 @@ public final class Redelivery implements PopTracker {
 
     // For the node.
 
-    public ReturnReports reports() { return reports; }
+    public ReturnReports reports() {
+        return reports;
+    }
 
     public FailureWatch failures() {
         return failures;

@@ -15,7 +15,11 @@ enum ReturnCause {
 
     private final String text;
 
-    ReturnCause(String text) { this.text = text; }
+    ReturnCause(String text) {
+        this.text = text;
+    }
 
-    String describe(String node) { return text.replace("%s", node); }
+    String describe(String node) {
+        return text.replace("%s", node);
+    }
 }

@@ -9,8 +9,8 @@ import org.bellwether.machine.call.ReturnedJobs;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 
-/// Enters each return into the events of all nodes, and so into their logs. Returns that follow each
-/// other closely are added up, so that they displace few other events.
+/// Enters each return into the events of all nodes, and so into their logs. Returns that follow
+/// each other closely are added up, so that they displace few other events.
 public final class ReturnReports {
     private static final long INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int NAMED_QUEUES_MAX = 10;

@@ -56,7 +56,9 @@ public class PendingCall {
         return reply instanceof PatientCaller caller && caller.isCancelled(isRepeat);
     }
 
-    public final boolean isPastDeadline(long nowNanos) { return nowNanos - deadlineNanos >= 0; }
+    public final boolean isPastDeadline(long nowNanos) {
+        return nowNanos - deadlineNanos >= 0;
+    }
 
     /// Whether the caller waits no longer; see [PatientCaller].
     public final boolean isOverdue(TimeoutCheck now) {
@@ -69,7 +71,9 @@ public class PendingCall {
     }
 
     /// Whether the caller limits its own requests, so that no full queue may refuse this one.
-    public final boolean isPatient() { return patienceNanos() > 0; }
+    public final boolean isPatient() {
+        return patienceNanos() > 0;
+    }
 
     /// See [PatientCaller#pipelineId].
     public final long pipelineId() {

@@ -85,8 +85,8 @@ public final class SentRequests {
     }
 
     /// Asks the leader to drop the writes that are cancelled, such as the pop of a worker that has
-    /// gone. Its reply still decides their outcomes. The request is repeated, because it can overtake
-    /// its forward.
+    /// gone. Its reply still decides their outcomes. The request is repeated, because it can
+    /// overtake its forward.
     public void withdrawCancelled(BiConsumer<NodeId, PeerMessage> send) {
         for (var forward : List.copyOf(forwards.values())) {
             var indexes = forward.cancelled();

@@ -51,7 +51,9 @@ final class CatchUpHold {
         return applied.bytes - reached.bytes <= limit;
     }
 
-    long heldBytes() { return latest.bytes - reached.bytes; }
+    long heldBytes() {
+        return latest.bytes - reached.bytes;
+    }
 
     long neededAfter() {
         return reached.index;

@@ -39,7 +39,9 @@ abstract sealed class PendingWait implements Wait permits PendingPop, WaitingRea
     abstract void onAnswered();
 
     /// See [PatientCaller#waitedNanos].
-    long waitedNanos() { return reply instanceof PatientCaller caller ? caller.waitedNanos() : 0; }
+    long waitedNanos() {
+        return reply instanceof PatientCaller caller ? caller.waitedNanos() : 0;
+    }
 
     boolean isAnswered() {
         return reply == null;

@@ -356,13 +356,19 @@ final class WaitQueues {
 
     private record PopCaller(WaitQueues queues, QueuedCall call) implements PatientCaller {
         @Override
-        public long patienceNanos() { return Limits.WAIT_LEADER_TIMEOUT.toNanos(); }
+        public long patienceNanos() {
+            return Limits.WAIT_LEADER_TIMEOUT.toNanos();
+        }
 
         @Override
-        public boolean isCancelled(boolean isRepeat) { return call.hasLeft; }
+        public boolean isCancelled(boolean isRepeat) {
+            return call.hasLeft;
+        }
 
         @Override
-        public void accept(Outcome outcome) { queues.onOutcome(call, outcome); }
+        public void accept(Outcome outcome) {
+            queues.onOutcome(call, outcome);
+        }
     }
 
     private void onOutcome(QueuedCall call, Outcome outcome) {

@@ -77,7 +77,9 @@ final class ForwardReplies {
     }
 
     /// Called when the term ends, which refuses all writes that were forwarded in it.
-    void forgetFailedPipelines() { failedPipelines.clear(); }
+    void forgetFailedPipelines() {
+        failedPipelines.clear();
+    }
 
     private void addTime(RequestId.Forwarded id, int step, long nanos) {
         times.computeIfAbsent(new Origin(id.node(), id.forward()), _ -> new ArrayList<>())

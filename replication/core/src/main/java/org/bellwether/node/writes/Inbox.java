@@ -225,7 +225,9 @@ public final class Inbox {
     }
 
     /// Returns the [PendingWrite#arrival] of the first write; 0 if there is none.
-    long firstArrival() { return isEmpty() ? 0 : inOrder().getFirst().arrival; }
+    long firstArrival() {
+        return isEmpty() ? 0 : inOrder().getFirst().arrival;
+    }
 
     boolean hasOverdue(TimeoutCheck now) {
         return contains(write -> write.isOverdue(now));

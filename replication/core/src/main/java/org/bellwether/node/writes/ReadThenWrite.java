@@ -111,7 +111,9 @@ final class ReadThenWrite implements PatientCaller {
 
     private final class Reader implements ReadCaller, PatientCaller {
         @Override
-        public long patienceNanos() { return ReadThenWrite.this.patienceNanos(); }
+        public long patienceNanos() {
+            return ReadThenWrite.this.patienceNanos();
+        }
 
         @Override
         public @Nullable Outcome refusal() {

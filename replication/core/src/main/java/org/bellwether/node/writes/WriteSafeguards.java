@@ -60,7 +60,9 @@ public class WriteSafeguards {
     }
 
     /// Whether a leader drops the forwarded writes behind one that it has failed.
-    public boolean haltsFailedPipelines() { return true; }
+    public boolean haltsFailedPipelines() {
+        return true;
+    }
 
     /// Returns the last entry that can have a fenced write, whether it is committed yet or not.
     public Position endOfFence(Raft raft) {

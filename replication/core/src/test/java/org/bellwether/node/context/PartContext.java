@@ -76,7 +76,9 @@ public class PartContext implements NodeContext {
     }
 
     @Override
-    public final long stalledNanos() { return 0; }
+    public final long stalledNanos() {
+        return 0;
+    }
 
     @Override
     public final boolean awaitsReplies() {

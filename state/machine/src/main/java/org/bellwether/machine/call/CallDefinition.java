@@ -25,7 +25,9 @@ public interface CallDefinition extends RedisSignature {
         return !onlyRemoves();
     }
 
-    default QueueRole queueRole() { return QueueRole.NONE; }
+    default QueueRole queueRole() {
+        return QueueRole.NONE;
+    }
 
     /// Returns the type whose elements the command [waits][#waitForm] for.
     ValueType awaitedType();

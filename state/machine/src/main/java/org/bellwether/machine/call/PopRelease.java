@@ -28,7 +28,8 @@ public enum PopRelease implements CallDefinition {
     RETURN_POPS,
     /// Like [#RETURN_POPS], but the result is [ReturnedJobs], and not the number of pops.
     REDELIVER_POPS,
-    /// The last step of a transaction, which cancels the elements that its other steps have pushed back.
+    /// The last step of a transaction, which cancels the elements that its other steps have pushed
+    /// back.
     CANCEL_PUSHED;
 
     static @Nullable PopRelease named(String name) {

@@ -17,7 +17,8 @@ public record Poll(Location key, ValueType type, Form form, boolean isEvident) {
         DUE_SCORES,
         /// It has read other scores, which a scheduler may do, but also the user of a cache.
         OTHER_SCORES,
-        /// It has not asked, but has added a job to a library's queue, which may have no worker yet.
+        /// It has not asked, but has added a job to a library's queue, which may have no worker
+        /// yet.
         PUSH
     }
 }

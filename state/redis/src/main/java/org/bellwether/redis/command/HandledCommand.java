@@ -161,7 +161,9 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     }
 
     @Override
-    public QueueRole queueRole() { return spec.queueRole(); }
+    public QueueRole queueRole() {
+        return spec.queueRole();
+    }
 
     @Override
     public ValueType awaitedType() {

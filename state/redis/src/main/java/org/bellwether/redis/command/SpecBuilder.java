@@ -103,7 +103,10 @@ public abstract class SpecBuilder<B extends SpecBuilder<B>> {
     }
 
     /// Declares what the command does to a job queue. Only a declared pop gets redelivery.
-    public B inQueues(QueueRole role) { queueRole = role; return self(); }
+    public B inQueues(QueueRole role) {
+        queueRole = role;
+        return self();
+    }
 
     public B tips(String... more) {
         tips.addAll(List.of(more));
