@@ -89,7 +89,8 @@ public final class QueuesCommand implements Runnable {
         if (!(report.get("redelivery") instanceof Map<?, ?> settings))
             return "an administrator can turn on redelivery (see docs/redelivery.md)";
         if (Boolean.FALSE.equals(settings.get("auto")))
-            return "`bell config redeliver-auto yes` turns on redelivery";
+            return "`bell config redeliver-auto yes` turns on redelivery for known libraries"
+                    + " and blocking pops, and the setting redeliver-prefixes for other queues";
         var names = namesAtRisk(report, false).stream().limit(WARNING_NAMES_MAX)
                 .map(name -> name.contains(" ") ? "?" : name);
         var present = settings.get("prefixes") instanceof List<?> all ? all : List.of();

@@ -110,8 +110,8 @@ class RedeliveryScopeTest {
         for (var key : List.of("queue:a", "mails", "queue:no", "SEMAPHORE:a:AVAILABLE",
                 "app:7:lmtr-a"))
             take(key, "BRPOP # 0");
-        for (var key : List.of("rq:queue:a", "resque:queue:a", "resque:delayed:17", "vouchers",
-                "user:7:queue:songs"))
+        for (var key : List.of("rq:queue:a", "resque:queue:a", "resque:shop:queue:a", "vouchers",
+                "shop:queue:songs"))
             take(key, "LPOP #");
         for (var key : List.of("schedule", "shop:production:retry", "user:7:schedule", "reschedule",
                 "schedule:a"))
@@ -125,7 +125,7 @@ class RedeliveryScopeTest {
 
         crash();
 
-        assertKeys("queue:a mails rq:queue:a resque:queue:a resque:delayed:17 schedule"
+        assertKeys("queue:a mails rq:queue:a resque:queue:a resque:shop:queue:a schedule"
                 + " shop:production:retry huey.schedule.a huey.redis.a");
         awaitEvent("redelivery returned 1 job to 'mails': " + replica.view().self().name());
     }
@@ -176,10 +176,13 @@ class RedeliveryScopeTest {
         take("huey.redis.a", "BRPOP # 0").close();
         take("airflow", "BRPOP first # first\u0006\u00163 #\u0006\u00163 0").close();
         take("priorities", "BRPOP # #:1 #:2 0").close();
+        take("plain", "LSET # 0 {\"body\":\"job\",\"delivery_tag\":1}; BRPOP # 0").close();
+        take("due", "MULTI; ZRANGEBYSCORE # 0 9; ZREMRANGEBYSCORE # 0 9; EXEC").close();
         take("schedule", TAKE_DUE + "#").close();
         awaitDecisions();
 
-        assertKeys("rq:queue:a huey.redis.a airflow priorities schedule");
+        assertKeys("rq:queue:a huey.redis.a airflow plain schedule"
+                + (all.equals("yes") ? " due" : ""));
         awaitEvent("1 job to 'airflow': a client of");
     }
 

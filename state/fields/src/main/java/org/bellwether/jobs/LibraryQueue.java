@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -16,17 +15,15 @@ import org.jspecify.annotations.Nullable;
 public enum LibraryQueue {
     /// RQ records a job through a second connection. Narrower names come first.
     RQ("rq:queue:*", Client.DROPS_JOBS, "blpop lpop"),
-    /// The namespace is `resque` by default.
-    RESQUE("*:queue:*", Client.KEEPS_JOBS, "lpop"),
-    /// resque-scheduler has a list for each second.
-    RESQUE_SCHEDULE("resque:*delayed:*", Client.DROPS_JOBS, "lpop"),
+    /// Without `resque` in the namespace, a polled list could hold anything.
+    RESQUE("*resque*:queue:*", Client.KEEPS_JOBS, "lpop"),
     /// Sidekiq sends nothing after its pop.
     SIDEKIQ("queue:*", Client.KEEPS_JOBS, "brpop"),
     /// A script takes one due job, which the scheduler then pushes.
     SIDEKIQ_SCHEDULE("schedule", Client.DROPS_JOBS, "zrem"),
     /// The same for failed jobs.
     SIDEKIQ_RETRY("retry", Client.DROPS_JOBS, "zrem"),
-    /// Its other queues are known by their [priorities][#hasPriorities].
+    /// Its other queues are known by their priorities, or by their messages.
     CELERY("celery", Client.DROPS_JOBS, "brpop rpop"),
     /// A list, or a sorted set if jobs have priorities.
     HUEY("huey.redis.*", Client.DROPS_JOBS, "brpop rpop bzpopmin zpopmin"),
@@ -53,8 +50,10 @@ public enum LibraryQueue {
     private static final String CELERY_PRIORITY = "\u0006\u0016";
     private static final List<String> CELERY_KEY_PARTS = List.of("_kombu.binding.", "unacked_index",
             "unacked_mutex", "celery-task-meta-", CELERY_PRIORITY);
-    private static final Bytes CELERY_MESSAGE_START = Bytes.utf8("{\"body\": \"W");
-    private static final Pattern PRIORITY_SUFFIX = Pattern.compile("[^A-Za-z0-9]{1,3}[0-9]");
+    private static final String CELERY_MESSAGE_START = "{\"body\":";
+    /// It is among the last fields of a message.
+    private static final String CELERY_MESSAGE_FIELD = "\"delivery_tag\":";
+    private static final int MESSAGE_END_BYTES = 256;
     private static final int KEY_BYTES_MAX = 512;
     private static final List<LibraryQueue> ALL = List.of(values());
 
@@ -95,7 +94,9 @@ public enum LibraryQueue {
 
     /// Like [#of(Bytes, PopForm)], for all keys of a pop.
     public static @Nullable LibraryQueue of(List<Bytes> keys, PopForm form) {
-        if (CELERY.commands.contains(form.command()) && hasPriorities(keys)) return CELERY;
+        if (CELERY.commands.contains(form.command()) && !keys.isEmpty()
+                && isOfCelery(keys.getLast()))
+            return CELERY;
         for (var key : keys) {
             var queue = of(key, form);
             if (queue != null) return queue;
@@ -103,16 +104,20 @@ public enum LibraryQueue {
         return null;
     }
 
-    /// Celery names each queue, and then each with its priorities. The separator is a setting.
-    private static boolean hasPriorities(List<Bytes> keys) {
-        for (int i = 1; i < keys.size(); i++) {
-            var key = keys.get(i);
-            if (key.length() <= KEY_BYTES_MAX && key.startsWith(keys.getFirst())
-                    && PRIORITY_SUFFIX.matcher(textOf(key).substring(keys.getFirst().length()))
-                            .matches())
-                return true;
-        }
-        return false;
+    /// Whether the reply to a pop has a message of Celery, whose queues can have any name.
+    public static boolean hasCeleryMessage(Bytes reply) {
+        boolean[] isFound = {false};
+        BulkStrings.forEach(reply.array(),
+                (from, length) -> isFound[0] |= isCeleryMessage(reply.array(), from, length));
+        return isFound[0];
+    }
+
+    private static boolean isCeleryMessage(byte[] bytes, int from, int length) {
+        int start = Math.min(length, CELERY_MESSAGE_START.length());
+        int end = Math.min(length, MESSAGE_END_BYTES);
+        return new String(bytes, from, start, ISO_8859_1).equals(CELERY_MESSAGE_START)
+                && new String(bytes, from + length - end, end, ISO_8859_1)
+                        .contains(CELERY_MESSAGE_FIELD);
     }
 
     /// Returns the queue to which a producer seems to add this job, or null.
@@ -120,7 +125,7 @@ public enum LibraryQueue {
         var text = textOf(key);
         for (var queue : ALL)
             if (!queue.isSchedule() && queue.name.matches(text)) return queue;
-        return job.startsWith(CELERY_MESSAGE_START) ? CELERY : null;
+        return isCeleryMessage(job.array(), 0, job.length()) ? CELERY : null;
     }
 
     /// Whether a library's scheduler would poll this key.
@@ -130,8 +135,7 @@ public enum LibraryQueue {
     }
 
     private boolean isSchedule() {
-        return this == SIDEKIQ_SCHEDULE || this == SIDEKIQ_RETRY || this == HUEY_SCHEDULE
-                || this == RESQUE_SCHEDULE;
+        return this == SIDEKIQ_SCHEDULE || this == SIDEKIQ_RETRY || this == HUEY_SCHEDULE;
     }
 
     /// Whether the key is a list of tokens, in any namespace.

@@ -54,7 +54,8 @@ public interface PopTracker {
         NONE,
         /// It does; see [LibraryQueue.Client#DROPS_JOBS].
         DROPS_JOBS,
-        /// It does if it is a scheduler: a script that takes members of a sorted set.
+        /// It does if it is a scheduler: a script or transaction that takes members of a sorted
+        /// set.
         IF_SCHEDULER
     }
 
@@ -87,6 +88,9 @@ public interface PopTracker {
 
         /// Whether its confirmation is committed, or it is given up.
         boolean hasEnded();
+
+        /// Corrects the risk, if only the reply shows the library.
+        void setRisk(Risk risk);
 
         /// Returns the call to give to the store in place of the client's.
         StoreCall keeping(StoreCall pop);

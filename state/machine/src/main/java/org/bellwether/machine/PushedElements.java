@@ -42,6 +42,7 @@ final class PushedElements {
     void cancelIn(List<PopId> pops) {
         for (var id : pops) {
             if (counts.isEmpty()) return;
+            if (!KeptPops.isOfLists(execution.keyspace(), id)) continue;
             var parts = KeptPops.returnable(execution.keyspace(), id, true, work);
             var rest = parts.stream().map(this::withoutPushed)
                     .filter(part -> !part.elements().isEmpty()).toList();

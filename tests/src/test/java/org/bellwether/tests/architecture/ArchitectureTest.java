@@ -268,7 +268,7 @@ class ArchitectureTest {
                     "redis.key", "resp.table",
                     "resp.connection",
                     "resp.permissions", "resp.pubsub", "resp.protocol"),
-            respPart("resp.scripts").uses("resp.session", "resp.config").uses("memory")
+            respPart("resp.scripts").uses("jobs").uses("resp.session", "resp.config").uses("memory")
                     .uses("resp.statistics")
                     .uses("resp.table", "resp.connection", "resp.permissions",
                             "resp.pubsub", "resp.protocol", "frontend.connections",

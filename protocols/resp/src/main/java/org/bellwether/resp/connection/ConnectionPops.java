@@ -39,6 +39,7 @@ final class ConnectionPops {
     /// For how long a pop waits for confirmations at a limit, before it runs without protection.
     private static final long LIMIT_WAIT_NANOS = Duration.ofMillis(100).toNanos();
     private static final long LIMIT_CHECK_MILLIS = 10;
+    private static final int HELD_SCRIPT_BYTES_MAX = 16 * 1024;
 
     private final RespPortState server;
     private final RespConnection connection;
@@ -147,7 +148,7 @@ final class ConnectionPops {
         boolean isPop = isPoppingScript(request);
         if (isPop && dismisses(request)) return null;
         if (scriptRecipient == null) scriptRecipient = redelivery.newRecipient();
-        var delivery = scriptRecipient.begin(request.isExec() ? Risk.NONE : Risk.IF_SCHEDULER);
+        var delivery = scriptRecipient.begin(script.maySchedule() ? Risk.IF_SCHEDULER : Risk.NONE);
         if (delivery == null) {
             if (isPop) redelivery.onOverLimit();
             return script.asWrite(List.of());
@@ -225,10 +226,20 @@ final class ConnectionPops {
             return true;
         }
         written.add(delivery);
-        if (mayTakeTokens && server.has(Capability.PUSH_BACK)
-                && request.outcome() instanceof Outcome.Applied(Result.Output(var reply), var _))
-            held.add(delivery, isPop(request) ? reply : null);
+        if (request.outcome() instanceof Outcome.Applied(Result.Output(var reply), var _)) {
+            if (isPop(request) && LibraryQueue.hasCeleryMessage(reply))
+                delivery.setRisk(Risk.DROPS_JOBS);
+            else if (mayTakeTokens && server.has(Capability.PUSH_BACK))
+                hold(request, delivery, reply);
+        }
         return false;
+    }
+
+    /// A scheduler pushes each job of its pop, and the leader would search that pop for each.
+    private void hold(RespRequest request, TrackedPop pop, Bytes reply) {
+        if (isPop(request))
+            held.add(pop, reply);
+        else if (reply.length() <= HELD_SCRIPT_BYTES_MAX) held.add(pop, null);
     }
 
     /// See [PopTracker#onRequestDropped].

@@ -10,6 +10,9 @@ public interface PoppingScript {
     /// @param ids see [PopId#encodeAll]; empty to keep no elements
     Command asWrite(List<PopId> ids);
 
+    /// Whether it may select members by their scores, as a scheduler does.
+    boolean maySchedule();
+
     /// Returns the size of the kept elements; 0 if there are none.
     int keptBytesIn(Bytes output);
 }

@@ -16,6 +16,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.fields.PopId;
 import org.bellwether.frontend.Capability;
+import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.Action;
@@ -44,6 +45,7 @@ public final class ClientScript implements PoppingScript {
     private final Set<Bytes> sentTexts = new HashSet<>();
     private List<ScriptOutput.CallReply> replies = List.of();
     private int repliesWritten;
+    private boolean readsScores;
     /// The name and the first argument of each command that runs a script.
     private final List<Arguments> scriptCalls = new ArrayList<>(1);
     private final boolean runsAsWrite;
@@ -62,6 +64,8 @@ public final class ClientScript implements PoppingScript {
     public boolean add(RespRequest request) {
         var arguments = request.arguments();
         var action = request.action();
+        readsScores |= request.queueRole() == QueueRole.SCORE_READ
+                && (request.name().endsWith("byscore") || arguments.is(2, "-inf"));
         if (action instanceof Action.RunsScript(EvalCommand command)) {
             calls.add(scriptCall(command, arguments));
             scriptCalls.add(arguments.head(2));
@@ -114,6 +118,11 @@ public final class ClientScript implements PoppingScript {
     @Override
     public Command asWrite(List<PopId> ids) {
         return new Command.Program(encode(ids));
+    }
+
+    @Override
+    public boolean maySchedule() {
+        return readsScores || !scriptCalls.isEmpty();
     }
 
     @Override

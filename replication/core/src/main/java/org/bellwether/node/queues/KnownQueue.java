@@ -98,7 +98,10 @@ final class KnownQueue {
             isEvident |= poll.isEvident() && takes == 0 && !isPopped;
             return;
         }
-        if (takes == 0) isEvident = poll.isEvident();
+        if (takes == 0)
+            isEvident = poll.isEvident();
+        // The note of an earlier release does not say so.
+        else if (pops == 0) isEvident |= poll.isEvident();
         onWorker(nowMillis);
     }
 

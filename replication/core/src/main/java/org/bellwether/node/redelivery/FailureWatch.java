@@ -96,6 +96,8 @@ public final class FailureWatch {
             nowNanos += step;
         } else {
             noteOwnFailure();
+            // Each stall can cut the connections that have opened since the last one.
+            ownFailureStartNanos = nowNanos;
         }
     }
 

@@ -20,7 +20,7 @@ public final class PopDelivery implements TrackedPop {
     final PopId id;
     final Recipient recipient;
     private final Redelivery owner;
-    private final PopTracker.Risk risk;
+    private PopTracker.Risk risk;
     private State state = State.RUNNING;
     /// By [FailureWatch#nowNanos].
     long sentNanos;
@@ -65,6 +65,11 @@ public final class PopDelivery implements TrackedPop {
         if (!next.mayFollow(state))
             throw new IllegalStateException("a pop cannot go from " + state + " to " + next);
         state = next;
+    }
+
+    @Override
+    public void setRisk(PopTracker.Risk risk) {
+        this.risk = risk;
     }
 
     @Override
