@@ -69,6 +69,34 @@ class StarvedClusterTest {
     }
 
     @Test
+    void aWarningOfLargeRequestsDoesNotCountAsThrottling() {
+        play(cluster -> {
+            cluster.node(leader).onLoop(node -> {
+                var request = node.memory().newReservation();
+                request.resize(32 << 20);
+                cluster.world.after(SECOND,
+                        () -> cluster.node(leader).onLoop(_ -> request.resize(0)));
+            });
+            work(cluster, 2);
+            cluster.handOver(leader, cluster.after(leader));
+            throttle(cluster, cluster.after(leader), Throttle.HARD);
+            work(cluster, 20);
+            expectElections(cluster, 2);
+        });
+    }
+
+    @Test
+    void throttledFollowersStopWaitingForAHungLeader() {
+        play(cluster -> {
+            throttleFollowers(cluster, new Throttle(25, 75));
+            work(cluster, 2);
+            cluster.isolate(leader);
+            cluster.expect("another node leads",
+                    cluster.holdsWithin(11 * SECOND, () -> cluster.leaderBut(leader) >= 0));
+        });
+    }
+
+    @Test
     void aThrottledLoopIsNoSlowDisk() {
         play(cluster -> {
             cluster.running()

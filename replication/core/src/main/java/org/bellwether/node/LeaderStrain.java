@@ -33,6 +33,8 @@ final class LeaderStrain {
     private long ticksSinceWarning;
     private @Nullable NodeId strained;
     private int ticksLeft;
+    /// Excludes missed ticks, because regular pauses could otherwise hide each tick that counts.
+    private long slowedTicks;
 
     LeaderStrain(NodeSettings settings, NodeContext context, Transport transport,
             Throttling throttling) {
@@ -54,6 +56,7 @@ final class LeaderStrain {
     /// Warns of throttling. It counts missed ticks too, because [#onHeartbeat] is late on such a
     /// node.
     void onTick(Raft raft, int rulesVersion) {
+        ticksLeft = Math.max(0, ticksLeft - throttling.missedTicks());
         ticksSinceWarning += 1L + throttling.missedTicks();
         var leader = raft.leader();
         if (!throttling.isThrottled() || ticksSinceWarning < heartbeatTicks || leader == null)
@@ -86,7 +89,9 @@ final class LeaderStrain {
     }
 
     void warnedBy(Raft raft, NodeId peer) {
-        throttling.warnedBy(peer);
+        // Only a follower's warning proves that its sender is throttled. A leader that has handed
+        // over repeats it as a follower.
+        if (raft.leads()) throttling.warnedBy(peer);
         if (peer.equals(raft.leader())) slowDownFor(peer);
     }
 
@@ -97,7 +102,9 @@ final class LeaderStrain {
 
     /// Called at each tick. Returns whether Raft must miss it.
     boolean skipsTick(Raft raft) {
-        return ticksLeft > 0 && --ticksLeft % SLOWDOWN != 0 && strained != null
+        if (ticksLeft == 0) return false;
+        ticksLeft--;
+        return ++slowedTicks % SLOWDOWN != 0 && strained != null
                 && strained.equals(raft.leader()) && (raft.leads() || transport.isLinked(strained));
     }
 }
