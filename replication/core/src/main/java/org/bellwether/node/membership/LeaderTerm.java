@@ -34,6 +34,11 @@ public final class LeaderTerm {
         return time.isSet(raft) && !upgrade.isFirstPending();
     }
 
+    /// Whether writes must wait briefly, so that a learner can catch up. It changes only at a tick.
+    public boolean pausesForLearner() {
+        return changes.pace().holdsWrites();
+    }
+
     /// Returns the time for the next entry.
     public Stamp stamp() {
         return time.stamp();
@@ -80,6 +85,7 @@ public final class LeaderTerm {
     }
 
     public void onTick(Raft raft) {
+        changes.pace().onTick(raft);
         time.removeExpired(raft, expiryPace);
     }
 
@@ -87,7 +93,7 @@ public final class LeaderTerm {
         changes.expire(nowNanos);
         upgrade.expire(nowNanos);
         upgrade.advance(raft);
-        changes.onHeartbeat(raft);
+        changes.onHeartbeat(raft, nowNanos);
     }
 
     /// The term is over: returns the changes that were not made.

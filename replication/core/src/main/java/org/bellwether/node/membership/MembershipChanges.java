@@ -55,6 +55,7 @@ public final class MembershipChanges {
     private final EventLog events;
     private final BiConsumer<Raft, PendingWrite> appending;
     private final MembershipPlanner planner;
+    private final PromotionPace pace;
     private final Deque<PendingWrite> pending = new ArrayDeque<>();
     private int heartbeatsUntilHandover;
 
@@ -85,6 +86,11 @@ public final class MembershipChanges {
         this.events = events;
         this.appending = appending;
         this.planner = new MembershipPlanner(settings.self(), config, rules);
+        this.pace = new PromotionPace(config);
+    }
+
+    PromotionPace pace() {
+        return pace;
     }
 
     boolean isEmpty() {
@@ -100,8 +106,9 @@ public final class MembershipChanges {
         }
     }
 
-    void onHeartbeat(Raft raft) {
+    void onHeartbeat(Raft raft, long nowNanos) {
         planner.onHeartbeat(raft);
+        pace.onHeartbeat(raft, planner.awaitedLearner(raft), nowNanos);
         advance(raft);
         if (heartbeatsUntilHandover > 0) {
             heartbeatsUntilHandover--;

@@ -85,8 +85,37 @@ final class MembershipPlanner {
     /// @param leaving the voter whose place it takes, if any
     @Nullable
     NodeId caughtUpLearner(Raft raft, @Nullable NodeId leaving) {
+        return bestLearner(raft, leaving, node -> hasCaughtUp(raft, node));
+    }
+
+    /// Returns the learner that gets a vote as soon as it has caught up, or null.
+    @Nullable
+    NodeId awaitedLearner(Raft raft) {
+        var membership = raft.membership();
+        for (var member : membership.members()) {
+            var predecessor = Succession.predecessorOf(membership, member);
+            if (predecessor != null && rules.mayVote(member) && isHeard(raft, member.id())
+                    && !mayBeAlive(raft, predecessor.id()))
+                return member.id();
+        }
+        return learnerToPromote(raft, node -> isHeard(raft, node));
+    }
+
+    private @Nullable NodeId learnerToPromote(Raft raft, Predicate<NodeId> isEligible) {
+        var membership = raft.membership();
+        int missing = membership.votersTarget() - membership.voters().size();
+        if (missing < 0) return null;
+        var dead = deadVoter(raft, membership);
+        var leaving = dead != null ? dead : votingStandby(membership);
+        return missing > 0 || leaving != null
+                ? bestLearner(raft, leaving, isEligible)
+                : betterPlacedLearner(raft, isEligible);
+    }
+
+    private @Nullable NodeId bestLearner(Raft raft, @Nullable NodeId leaving,
+            Predicate<NodeId> isEligible) {
         var staying = votersWithout(raft.membership(), leaving);
-        return candidates(raft)
+        return candidates(raft, isEligible)
                 .min(Comparator.comparing((Member learner) -> learner.replaces() == null)
                         .thenComparing(learner -> with(staying, learner), rules.bestFirst())
                         .thenComparingLong(learner -> -matchOf(raft, learner.id()))
@@ -94,10 +123,10 @@ final class MembershipPlanner {
                 .map(Member::id).orElse(null);
     }
 
-    private Stream<Member> candidates(Raft raft) {
+    private Stream<Member> candidates(Raft raft, Predicate<NodeId> isEligible) {
         var membership = raft.membership();
         return membership.members().stream().filter(member -> !member.voter()
-                && rules.mayVote(member) && hasCaughtUp(raft, member.id())
+                && rules.mayVote(member) && isEligible.test(member.id())
                 && Succession.predecessorOf(membership, member) == null);
     }
 
@@ -163,13 +192,8 @@ final class MembershipPlanner {
         var dead = deadVoter(raft, membership);
         if (missing < 0 && dead != null)
             return ifSafe(raft, membership.without(dead), membership.find(dead));
-        if (missing >= 0) {
-            var leaving = dead != null ? dead : votingStandby(membership);
-            var learner = missing > 0 || leaving != null
-                    ? caughtUpLearner(raft, leaving)
-                    : betterPlacedLearner(raft);
-            if (learner != null) return ifSafe(raft, membership.withVoter(learner, true), null);
-        }
+        var learner = learnerToPromote(raft, node -> hasCaughtUp(raft, node));
+        if (learner != null) return ifSafe(raft, membership.withVoter(learner, true), null);
         var surplus = surplusVoter(raft);
         return surplus == null || surplus.equals(self)
                 ? null
@@ -207,13 +231,13 @@ final class MembershipPlanner {
     }
 
     /// Returns a learner that would be a better voter than one of the present ones, or null.
-    private @Nullable NodeId betterPlacedLearner(Raft raft) {
+    private @Nullable NodeId betterPlacedLearner(Raft raft, Predicate<NodeId> isEligible) {
         var membership = raft.membership();
         var voters = votersWithout(membership, null);
         if (!voters.stream().allMatch(this::isSteady)) return null;
         var best = voters;
         NodeId found = null;
-        for (var learner : candidates(raft).filter(this::isSteady).toList()) {
+        for (var learner : candidates(raft, isEligible).filter(this::isSteady).toList()) {
             // While only some nodes name a zone, the spread is unknown.
             if (voters.stream().anyMatch(voter -> hasZone(voter) != hasZone(learner))) continue;
             for (var voter : voters) {

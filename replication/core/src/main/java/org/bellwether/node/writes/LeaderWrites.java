@@ -123,7 +123,7 @@ final class LeaderWrites implements WriteRole {
         if (storage.isCongested()) {
             // The writes wait until the storage has caught up, which a full one cannot do.
             if (storage.isFull()) inbox.answerAll(STORAGE_FULL);
-        } else if (term.acceptsWrites(raft) && !pace.isFilling(raft)
+        } else if (term.acceptsWrites(raft) && !term.pausesForLearner() && !pace.isFilling(raft)
                 && stages.appended.work() < Limits.APPENDED_WORK_BYTES) {
             boolean onlyForwarded = parts.order().holdsBack(raft.term());
             if (entryMaker().appendWrites(onlyForwarded, reserve)) pace.appended();
