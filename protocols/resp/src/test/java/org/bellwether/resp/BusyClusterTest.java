@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
@@ -115,6 +116,24 @@ class BusyClusterTest {
         assertTrue(forwarded.get() <= 32, forwarded::toString);
         releaseLeader();
         assertEquals(Collections.nCopies(500, 0L), heavy.read(500));
+    }
+
+    @Test
+    void anotherClientOvertakesAPipelineOfScriptsThatWereQuickBefore() throws IOException {
+        var script = "EVAL for\ti=1,ARGV[1]do\tend\treturn(redis.call('incr','n')) 0 ";
+        var heavy = ports.connect(replica);
+        heavy.sayAll((script + "1; ").repeat(500) + "DEL n");
+        occupyLeader();
+        forwarded.set(0);
+        heavy.lines((script + "5000000; ").repeat(10));
+        await("the slow scripts", () -> forwarded.get() > 0);
+        int scripts = forwarded.get();
+        var other = ports.connect(replica).line("INCRBY n 0");
+        await("the other write", () -> forwarded.get() > scripts);
+        releaseLeader();
+
+        assertTrue((Long) other.read() < 10);
+        assertEquals(LongStream.rangeClosed(1, 10).boxed().toList(), heavy.read(10));
     }
 
     @Test

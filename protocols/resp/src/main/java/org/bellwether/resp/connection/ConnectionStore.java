@@ -153,7 +153,15 @@ final class ConnectionStore implements RequestOrder.Host {
         if (isLeaderless())
             caller.accept(NO_LEADER);
         else
-            writes.write(command, Ack.QUORUM, timeout, caller);
+            writes.write(command, Ack.QUORUM, hasWaitedOut(timeout) ? Duration.ZERO : timeout,
+                    caller);
+    }
+
+    /// Large requests are received a few at a time. Without a quorum, their timeouts would add up.
+    private boolean hasWaitedOut(Duration timeout) {
+        return timeout.compareTo(RespRequest.TIMEOUT) > 0
+                && server.store().stalledNanos() >= timeout.toNanos()
+                && !server.store().node().leaderServes();
     }
 
     void read(Read read, Duration timeout, Consumer<? super Outcome> caller) {

@@ -146,7 +146,7 @@ final class ClusterViewBuilder {
             if (seen != null && seen.hasWaitingClients() && raft.leader() != null)
                 warnings.add(
                         peer.member().name() + ": its Redis clients wait for admission, because the"
-                                + " cluster is busy; see SLOWLOG GET and CLIENT LIST on each node");
+                                + " cluster is busy; see CLIENT LIST, and each node's SLOWLOG GET");
         }
         return List.copyOf(warnings);
     }

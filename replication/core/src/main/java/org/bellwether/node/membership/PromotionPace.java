@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// Slows writes for a limited time, so that a learner can catch up and get its vote. If clients
 /// write as fast as the voters can replicate, an equally fast learner keeps its lag for ever.
 ///
-/// The leader compares the lag once in each *period*. If it has hardly shrunk, the leader appends in
-/// bursts. Once a burst is committed, it pauses for as long as that took. This halves the throughput
-/// at any bottleneck, whereas a fixed pause would only shorten the queue of uncommitted entries.
+/// The leader compares the lag once in each *period*. If it has hardly shrunk, the leader appends
+/// in bursts. Once a burst is committed, it pauses for as long as that took. This halves the
+/// throughput at any bottleneck, whereas a fixed pause would only shorten the queue of uncommitted
+/// entries.
 ///
 /// A slow or distant learner must not set the pace. So an attempt ends after a period without gain,
 /// or after [#ATTEMPT_PERIODS_MAX], and the wait for the next one doubles.

@@ -66,15 +66,12 @@ public final class SentForward extends SentRequest {
     }
 
     /// Ends the wait of the writes without a receipt, once no more receipts can follow.
-    ///
-    /// @param firstRepeated the writes before this index were overtaken by one that has a result.
-    ///                      To run them now would change their order. A sequence without a receipt
-    ///                      was not overtaken by its own client, so it always runs again
-    void settle(int firstRepeated) {
+    /// A sequence without a receipt was not overtaken by its own client, so it always runs again.
+    void settle(RunWrites runWrites) {
         for (int i = 0; i < callers.size(); i++) {
             var write = callers.get(i);
             if (write.isAnswered() || write.fallback != null) continue;
-            if (i < firstRepeated && !write.command.isSequence)
+            if (runWrites.isOvertaken(this, i) && !write.command.isSequence)
                 write.answer(OVERTAKEN);
             else
                 sender.repeat(write);

@@ -46,9 +46,7 @@ public final class SentRequests {
     private final SequencedMap<Long, SentForward> forwards = new LinkedHashMap<>();
     private final Map<Long, SentAcceptance> acceptances = new LinkedHashMap<>();
     private long lastId;
-    /// The latest forwarded write that has a receipt or a result: its message, and its index there.
-    private long lastRunId;
-    private int lastRunIndex;
+    private final RunWrites runWrites = new RunWrites();
     private Position applied = new Position(0, 0);
     /// Only the newest fence is kept. A later term decides the requests to earlier leaders.
     private @Nullable Fence fence;
@@ -117,7 +115,7 @@ public final class SentRequests {
             } else {
                 if (write.command.change == null && write.ack != Ack.LEADER
                         && isResult(answer.outcome()))
-                    noteRun(forward.id, answer.index());
+                    runWrites.add(forward, answer.index());
                 write.answer(answer.outcome());
             }
         }
@@ -138,12 +136,6 @@ public final class SentRequests {
         return outcome instanceof Outcome.Applied || outcome instanceof Outcome.Refused(var why)
                 && !(why instanceof Refusal.StorageFull || why instanceof Refusal.Malformed
                         || why instanceof Refusal.OverLimit);
-    }
-
-    private void noteRun(long id, int index) {
-        if (id < lastRunId || id == lastRunId && index < lastRunIndex) return;
-        lastRunId = id;
-        lastRunIndex = index;
     }
 
     private void removeIfAnswered(SentRequest request) {
@@ -191,9 +183,13 @@ public final class SentRequests {
         // An earlier process of this node has sent that request.
         if (run.request() <= firstId || run.request() > lastId) return;
         // Earlier writes must not run after this one, even if its caller has stopped waiting.
-        if (!run.isOfAcceptance()) noteRun(run.request(), run.last());
+        if (!run.isOfAcceptance()) runWrites.add(run.request(), run.last());
         SentRequest request = (run.isOfAcceptance() ? acceptances : forwards).get(run.request());
         if (request == null) return;
+        if (request instanceof SentForward forward) {
+            for (int i = run.first(); i <= run.last(); i++)
+                runWrites.add(forward, i);
+        }
         request.onReceipts(run, applied);
         removeIfAnswered(request);
     }
@@ -206,7 +202,7 @@ public final class SentRequests {
             boolean isPastTerm = applied.term() > request.leader.term();
             if (request.whyNoProof != null || !(isPastFence || isPastTerm)) return;
             switch (request) {
-                case SentForward forward -> forward.settle(firstRepeatedOf(forward));
+                case SentForward forward -> forward.settle(runWrites);
                 case SentAcceptance acceptance -> {
                     if (!acceptance.hasRun()) acceptance.release();
                 }
@@ -215,12 +211,6 @@ public final class SentRequests {
             // leader that has handed over still sends it.
             relyOnReply(request, Cause.LARGE_REPLY);
         });
-    }
-
-    /// Returns the index of the first write in the forward that no later write has overtaken.
-    private int firstRepeatedOf(SentForward forward) {
-        if (forward.id == lastRunId) return lastRunIndex;
-        return forward.id < lastRunId ? forward.callers.size() : 0;
     }
 
     /// A snapshot has replaced entries whose receipts this node has not seen.
@@ -329,6 +319,7 @@ public final class SentRequests {
     }
 
     public void expireForwards(TimeoutCheck now) {
+        runWrites.forgetBefore(oldestUnanswered());
         for (var forward : List.copyOf(forwards.values())) {
             forward.expire(unknown, now);
             // Otherwise a patient caller would wait for ever if a healthy leader never replied.

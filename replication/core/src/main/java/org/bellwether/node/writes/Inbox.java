@@ -215,6 +215,14 @@ public final class Inbox {
         return largest.isPresent();
     }
 
+    /// Treats these writes as if they had just arrived, in their order.
+    void moveToEnd(Predicate<PendingWrite> which) {
+        for (var write : take(which)) {
+            write.arrival = ++arrivals;
+            enqueue(write);
+        }
+    }
+
     void withdraw(Predicate<PendingWrite> which) {
         for (var write : writes)
             write.isWithdrawn |= which.test(write);

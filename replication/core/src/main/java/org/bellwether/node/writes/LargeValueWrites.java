@@ -46,6 +46,8 @@ public final class LargeValueWrites {
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
             "the pieces of the value were not replicated in time");
+    private static final Outcome NO_LEADER = new Outcome.Overloaded(Busy.NO_LEADER,
+            "no leader accepted the write in time");
     /// Stands in for the ID of an upload while its last command is checked against the limits.
     private static final UUID NO_ID = new UUID(0, 0);
 
@@ -216,9 +218,10 @@ public final class LargeValueWrites {
             if (hasTime()) {
                 unanswered++;
                 store.get().write(finish, ack, timeLeft(),
-                        new LastStepCaller(patienceNanos(), this::isCancelled, this::finished));
+                        new LastStepCaller(patienceNanos(), pipelineId(), this::isCancelled,
+                                this::finished));
             } else {
-                answer(whyLate);
+                answer(store.get().node().leader() == null ? NO_LEADER : whyLate);
             }
         }
 

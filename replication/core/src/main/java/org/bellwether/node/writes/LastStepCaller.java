@@ -8,7 +8,7 @@ import org.bellwether.api.PatientCaller;
 /// The caller of the command that completes a write of several steps. It is cancelled with that write.
 ///
 /// @param isCancelled see [PatientCaller#isCancelled]
-record LastStepCaller(long patienceNanos, Predicate<Boolean> isCancelled,
+record LastStepCaller(long patienceNanos, long pipelineId, Predicate<Boolean> isCancelled,
         Consumer<Outcome> reply) implements PatientCaller {
     @Override
     public boolean isCancelled(boolean isRepeat) {

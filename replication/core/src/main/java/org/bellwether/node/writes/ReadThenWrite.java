@@ -146,18 +146,20 @@ final class ReadThenWrite implements PatientCaller {
             request.reply.accept(new Outcome.Refused(new Refusal.ConditionFailed(current, at)));
             return;
         }
-        var caller = new LastStepCaller(patienceNanos(), this::isCancelled, outcome -> {
-            if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
-                read();
-            } else if (outcome instanceof Outcome.Applied(var result, var writtenAt)) {
-                var before = new Result.Before(current);
-                request.reply.accept(new Outcome.Applied(result instanceof Result.Replicated it
-                        ? new Result.Replicated(before, it.everywhere())
-                        : before, writtenAt));
-            } else {
-                request.reply.accept(outcome);
-            }
-        });
+        var caller = new LastStepCaller(patienceNanos(), pipelineId(), this::isCancelled,
+                outcome -> {
+                    if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
+                        read();
+                    } else if (outcome instanceof Outcome.Applied(var result, var writtenAt)) {
+                        var before = new Result.Before(current);
+                        request.reply
+                                .accept(new Outcome.Applied(result instanceof Result.Replicated it
+                                        ? new Result.Replicated(before, it.everywhere())
+                                        : before, writtenAt));
+                    } else {
+                        request.reply.accept(outcome);
+                    }
+                });
         store.write(ifUnchanged(current), request.ack, timeLeft(), caller);
     }
 

@@ -69,6 +69,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     private final ReceiptWriter receipts;
     private final SequenceExecutor sequences;
     private final UploadTurn uploads;
+    private final PipelineTurn pipelineTurn;
     private final DelayedTurn nextTurn;
     private ExecutorState state = Idle.IDLE;
     /// Slow scripts come in series, as in a batch job. A try on the loop would be wasted for each.
@@ -92,6 +93,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         this.sequences = new SequenceExecutor(parts, stages.appended, space,
                 receipts.outcomeBytesMax());
         this.uploads = new UploadTurn(stages.inbox, this::yieldLoop);
+        this.pipelineTurn = new PipelineTurn(stages.inbox);
         this.nextTurn = new DelayedTurn(parts);
         this.housekeeping = new Housekeeping(parts, this, raft, term);
     }
@@ -125,6 +127,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         stages.replies.send();
         if (context.awaitsReplies() || awaitsEarlierWrites() || nextTurn.isPending()) return false;
         if (!housekeeping.prepareForWrites()) return false;
+        pipelineTurn.endIfOver();
         var taken = take(onlyForwarded);
         if (taken.isEmpty()) return false;
         long began = loop.nanoTime();
@@ -152,6 +155,7 @@ final class WriteExecutor implements EntryMaker, Execution {
             var write = taken.removeFirst();
             long nowNanos = loop.nanoTime();
             if (!write.command.isSequence) write.onExecuted(0, nowNanos - lastNanos);
+            pipelineTurn.onExecuted(write, nowNanos - lastNanos);
             lastNanos = nowNanos;
             isOver = nowNanos - began >= TURN_NANOS;
             if (isOver || entry.isFull() || receipts.isFull(executed)) break;
@@ -424,6 +428,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     }
 
     private void reportTime(OffLoopWrite slow) {
+        pipelineTurn.onSlowWrite(slow.write);
         slow.write.onExecuted(0, slow.elapsed(loop.nanoTime()).toNanos());
     }
 
