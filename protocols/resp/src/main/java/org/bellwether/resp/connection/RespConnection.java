@@ -392,8 +392,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private void advance() {
         do {
             sender().writeReplies();
-            while (startNext())
-                continue;
+            startWaiting();
             store.order().advance();
         } while (pending.isFirstAnswered() && !isClogged());
     }
@@ -422,12 +421,15 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
                 && request.isInterrupted();
     }
 
-    private boolean startNext() {
-        var next = mayStart(pending.firstWaiting()) ? pending.next() : null;
-        if (next == null) return false;
-        next.setStarted(server.turnNanos());
-        initialized(dispatcher).start(next);
-        return true;
+    private void startWaiting() {
+        for (var next = next(); next != null; next = next()) {
+            next.setStarted(server.turnNanos());
+            initialized(dispatcher).start(next);
+        }
+    }
+
+    private @Nullable RespRequest next() {
+        return mayStart(pending.firstWaiting()) ? pending.next() : null;
     }
 
     /// Called before the error of a write that has failed because of the cluster. Requests behind
