@@ -170,7 +170,8 @@ class StarvedClusterTest {
 
     /// The periods of different machines begin at different times.
     private void throttle(ScriptedCluster cluster, int node, Throttle throttle) {
-        cluster.world.after(node * 31L * MILLI, () -> throttle.apply(cluster, node, () -> isLoaded));
+        cluster.world.after(node * 31L * MILLI,
+                () -> throttle.apply(cluster, node, () -> isLoaded));
     }
 
     private void throttleFollowers(ScriptedCluster cluster, Throttle throttle) {

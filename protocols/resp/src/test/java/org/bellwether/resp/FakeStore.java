@@ -322,6 +322,11 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     @Override
+    public long stalledNanos() {
+        return leaderServes ? 0 : Long.MAX_VALUE;
+    }
+
+    @Override
     public long clusterMillis() {
         return clusterMillis;
     }

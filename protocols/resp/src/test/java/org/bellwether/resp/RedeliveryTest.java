@@ -87,6 +87,7 @@ class RedeliveryTest {
         }
         ask("RPUSH q job");
         try (var worker = node.connect()) {
+            worker.say("EXISTS unacked_index");
             assertEquals("job", worker.say("RPOP q"));
         }
         FakeNode.await("a decision",

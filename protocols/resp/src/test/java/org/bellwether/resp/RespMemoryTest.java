@@ -215,7 +215,7 @@ class RespMemoryTest {
         try (var node = new FakeNode(); var small = node.connect()) {
             node.hold();
             for (int i = 0; i < 20; i++)
-                clients.add(node.connect().send("SET", "k", large));
+                clients.add(node.connect().send("SET", "k", large).line("PING"));
             clients.getLast().line("SET own last").line("GET own");
             FakeNode.await("all but one client to be stopped",
                     () -> clients.stream().filter(each -> isStopped(node, each)).count() == 19);
@@ -225,7 +225,7 @@ class RespMemoryTest {
             node.letGo();
             assertEquals("+OK", small.read());
             for (var client : clients)
-                assertEquals("+OK", client.read());
+                assertEquals(List.of("+OK", "+PONG"), client.read(2));
             assertEquals("+OK", clients.getLast().read());
             assertEquals("last", clients.getLast().read());
         } finally {
@@ -246,7 +246,7 @@ class RespMemoryTest {
             for (int i = 0; i < 100; i++) {
                 senders.add(threads.submit(() -> {
                     try (var client = node.connect()) {
-                        return setUntilInTime(client, large);
+                        return client.send("SET", "k", large).line("PING").read();
                     }
                 }));
             }
@@ -255,14 +255,6 @@ class RespMemoryTest {
             node.letGo();
             for (var sender : senders)
                 assertEquals("+OK", sender.get());
-        }
-    }
-
-    /// On a busy machine, the first writes reach their timeout before the last client has sent.
-    private static Object setUntilInTime(RespClient client, String value) throws IOException {
-        while (true) {
-            var reply = client.send("SET", "k", value).read();
-            if (!String.valueOf(reply).contains("took longer than the timeout")) return reply;
         }
     }
 
@@ -340,7 +332,7 @@ class RespMemoryTest {
             int port;
             try (var gone = node.connect()) {
                 port = gone.port();
-                gone.send("SET", "second", large);
+                gone.send("SET", "second", large).line("PING");
                 FakeNode.await("the second client to be stopped", () -> isStopped(node, gone));
                 gone.reset();
             }

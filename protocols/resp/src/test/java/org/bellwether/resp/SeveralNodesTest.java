@@ -104,7 +104,7 @@ class SeveralNodesTest {
         client.say("RPUSH jobs one");
         var subscriber = ports.subscribe(replica, "news");
         var worker = connect(replica);
-        assertEquals("one", worker.say("RPOP jobs"));
+        assertEquals("one", asCelery(worker).say("RPOP jobs"));
         replica.transport.dropsReceived = PeerMessage.Published.class::isInstance;
         client.say("PUBLISH news lost");
         subscriber.assertEnded();
@@ -209,7 +209,7 @@ class SeveralNodesTest {
     void aPipeliningWorkerThatStillPopsAfterAFailureConfirmsItsJobs() throws Exception {
         pushJob();
         client.say("RPUSH jobs two three");
-        try (var silent = connect(leader); var busy = connect(leader)) {
+        try (var silent = asCelery(connect(leader)); var busy = asCelery(connect(leader))) {
             assertEquals("one", silent.say("LPOP jobs"));
             leader.loop.execute(leader.node.redelivery()::onRequestDropped);
             busy.line("BLPOP jobs:empty 0.3").line("LPOP jobs").line("LPOP jobs").read();
@@ -218,6 +218,12 @@ class SeveralNodesTest {
                 busy.say("BLPOP jobs:empty 0.1");
         }
         assertEquals(List.of("jobs", "one"), client.say("BLPOP jobs 20"));
+    }
+
+    /// Celery drops its job if another node fails.
+    private static RespClient asCelery(RespClient worker) throws IOException {
+        worker.say("EXISTS unacked_index");
+        return worker;
     }
 
     private void beginToEndQuorum() throws Exception {
@@ -257,7 +263,7 @@ class SeveralNodesTest {
         replica.transport.dropsReceived = PeerMessage.PlannedStop.class::isInstance;
         prepareToStop(replica, Duration.ofMillis(100));
         try (var worker = connect(leader)) {
-            assertEquals("one", worker.say("RPOP jobs"));
+            assertEquals("one", asCelery(worker).say("RPOP jobs"));
             replica.stop();
         }
         assertEquals(List.of("jobs", "one"), client.say("BRPOP jobs 20"));

@@ -12,7 +12,7 @@ public interface OrderedRequest extends Consumer<Outcome> {
     enum Kind {
         /// The store answers the reads of a connection in their order.
         READ,
-        /// The store performs the writes of a node in their order.
+        /// The store performs the writes of a connection in their order.
         WRITE,
         /// It may need a second trip to the store, which nothing must overtake: a write that
         /// returns a stored value, or a script that begins as a read.

@@ -30,6 +30,8 @@ import redis.clients.jedis.Jedis;
 class RedeliveryFaultsTest {
     /// More than the buffers of a socket take, so the pop stays unconfirmed until its worker reads.
     private static final String LARGE_JOB = "j".repeat(6 << 20);
+    /// A client that uses it counts as one that drops its job if another node fails.
+    private static final String CELERY_KEY = "unacked_index";
 
     @TempDir
     Path dir;
@@ -64,6 +66,11 @@ class RedeliveryFaultsTest {
         socket.getOutputStream().write("BRPOP q 0\r\n".getBytes(UTF_8));
         awaitKept(node, 1);
         return socket;
+    }
+
+    private static String popAsCelery(Jedis worker) {
+        worker.exists(CELERY_KEY);
+        return worker.lpop("q");
     }
 
     private static void takeReturnedJob(Address node) {
@@ -119,6 +126,7 @@ class RedeliveryFaultsTest {
             int frozen = cluster.others(leader).getFirst();
             var node = cluster.resp(leader);
             try (var worker = client(node)) {
+                worker.exists(CELERY_KEY);
                 assertNull(worker.blpop(1, "q"));
                 cluster.signal(frozen, "STOP");
                 assertNull(worker.blpop(8, "q"));
@@ -142,11 +150,11 @@ class RedeliveryFaultsTest {
                 var other = cluster.resp(cluster.others(node).getFirst());
                 try (var staying = client(cluster.resp(node))) {
                     staying.rpush("q", "a", "b", "c");
-                    assertEquals("a", staying.lpop("q"));
-                    assertEquals("b", ask(cluster.resp(node), client -> client.lpop("q")));
+                    assertEquals("a", popAsCelery(staying));
+                    assertEquals("b", ask(cluster.resp(node), RedeliveryFaultsTest::popAsCelery));
                     cluster.stop(node);
                 }
-                assertEquals("c", ask(other, client -> client.lpop("q")));
+                assertEquals("c", ask(other, RedeliveryFaultsTest::popAsCelery));
                 awaitKept(other, 0);
                 cluster.restart(node);
                 long length = ask(other, client -> client.llen("q"));
@@ -165,6 +173,7 @@ class RedeliveryFaultsTest {
             var record = "ZADD unacked_index 1 job\r\n".getBytes(UTF_8);
             try (var recorder = new Socket(address.host(), address.port());
                     var worker = client(cluster.resp(leader))) {
+                worker.exists(CELERY_KEY);
                 worker.rpush("q", "job");
                 cluster.signal(stopping, "TERM");
                 // Requests are ahead of the replies, so one crosses the close.
@@ -193,7 +202,7 @@ class RedeliveryFaultsTest {
                 writer.rpush("q", "job");
             }
             cluster.restart(late);
-            assertEquals("job", ask(cluster.resp(late), client -> client.lpop("q")));
+            assertEquals("job", ask(cluster.resp(late), RedeliveryFaultsTest::popAsCelery));
             awaitKept(cluster.resp(late), 0);
         }
     }

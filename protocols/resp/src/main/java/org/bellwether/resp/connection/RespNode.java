@@ -238,9 +238,10 @@ public final class RespNode {
         return dataPeakBytes;
     }
 
-    /// Returns the connections of all ports.
+    /// Returns the open connections of all ports.
     public List<RespConnection> connections() {
-        return ports.stream().flatMap(port -> port.connections().stream()).toList();
+        return ports.stream().flatMap(port -> port.connections().stream())
+                .filter(RespConnection::isOpen).toList();
     }
 
     public List<RespPortState> ports() {

@@ -17,10 +17,14 @@ final class RunWrites {
             return forward == other.forward ? index > other.index : forward > other.forward;
         }
 
-        Place max(Place other) { return isAfter(other) ? this : other; }
+        Place max(Place other) {
+            return isAfter(other) ? this : other;
+        }
     }
 
-    void add(long forward, int index) { latest = latest.max(new Place(forward, index)); }
+    void add(long forward, int index) {
+        latest = latest.max(new Place(forward, index));
+    }
 
     /// Must precede the write's answer. If its caller has stopped waiting, the pipeline has halted.
     void add(SentForward forward, int index) {

@@ -1,6 +1,8 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.node.requests.PendingWrite;
 
@@ -10,27 +12,34 @@ import org.bellwether.node.requests.PendingWrite;
 /// Only the order within a pipeline is promised, so any other write may overtake one.
 final class PipelineTurn {
     private static final long TURN_NANOS = Duration.ofMillis(25).toNanos();
+    /// A whole pipeline of quicker writes takes only a few turns.
+    private static final long COUNTED_NANOS_MIN = 100_000;
 
     private final Inbox inbox;
-    private long pipelineId = PatientCaller.NO_PIPELINE;
-    /// The time of that pipeline's writes since another write has run.
-    private long usedNanos;
+    /// The pipelines with a slow write in this round.
+    private final Set<Long> served = new HashSet<>();
+    private long roundNanos;
 
-    PipelineTurn(Inbox inbox) { this.inbox = inbox; }
+    PipelineTurn(Inbox inbox) {
+        this.inbox = inbox;
+    }
 
     void onExecuted(PendingWrite write, long nanos) {
-        long id = write.pipelineId();
-        usedNanos = id == pipelineId ? usedNanos + nanos : nanos;
-        pipelineId = id;
+        roundNanos += nanos;
+        if (nanos >= COUNTED_NANOS_MIN && write.pipelineId() != PatientCaller.NO_PIPELINE)
+            served.add(write.pipelineId());
     }
 
     /// A write that is too slow for the loop takes a whole turn.
-    void onSlowWrite(PendingWrite write) { onExecuted(write, TURN_NANOS); }
+    void onSlowWrite(PendingWrite write) {
+        onExecuted(write, TURN_NANOS);
+    }
 
     /// Called while all writes that have not run are in the inbox.
     void endIfOver() {
-        if (usedNanos < TURN_NANOS || pipelineId == PatientCaller.NO_PIPELINE) return;
-        usedNanos = 0;
-        inbox.moveToEnd(write -> write.pipelineId() == pipelineId);
+        if (roundNanos < TURN_NANOS) return;
+        if (!served.isEmpty()) inbox.moveToEnd(write -> served.contains(write.pipelineId()));
+        served.clear();
+        roundNanos = 0;
     }
 }

@@ -85,8 +85,10 @@ final class ReceiptWriter {
         for (var receipt : receiptsOf(unchanged)) {
             var ofNode = kept.computeIfAbsent(receipt.node(), _ -> new KeptOutcomes());
             long bytes = bytesOf(receipt.outcome().valueBytes());
-            if (receipt.index() == Receipts.OF_ACCEPTANCE || ofNode.bytes + bytes > shareBytes)
-                continue;
+            if (receipt.index() == Receipts.OF_ACCEPTANCE || bytes > shareBytes) continue;
+            // The oldest outcomes have most likely reached their node.
+            while (ofNode.bytes + bytes > shareBytes)
+                ofNode.bytes -= bytesOf(ofNode.receipts.removeFirst().outcome().valueBytes());
             ofNode.receipts.addLast(receipt);
             ofNode.bytes += bytes;
         }

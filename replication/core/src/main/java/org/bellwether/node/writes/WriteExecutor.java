@@ -38,8 +38,8 @@ import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.jspecify.annotations.Nullable;
 
-/// Executes the waiting writes on the leader, each once and in their order, and appends their
-/// mutations (ADR 21). It lives for one term.
+/// Executes the waiting writes on the leader, each once and in its client's order, and appends
+/// their mutations (ADR 21). It lives for one term.
 ///
 /// A write runs on the loop. If it is too *slow* for that, it starts again as an [OffLoopWrite]. If
 /// its mutations are too *large* for an entry, they become a [PiecedEntry]. Later writes wait
