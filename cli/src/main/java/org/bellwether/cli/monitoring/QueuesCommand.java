@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bellwether.api.Setting;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
@@ -24,7 +25,7 @@ public final class QueuesCommand implements Runnable {
     static final String PATH = "/v1/queues";
     private static final int WARNING_NAMES_MAX = 5;
     /// These characters need no escape in a shell, and may stand in a list of prefixes.
-    private static final String PLAIN_PREFIXES = "[\\w:./@+= -]+";
+    private static final String PLAIN_PREFIXES = "[\\w:./@+={} -]+";
 
     @Option(names = "--json", description = "Print the JSON response of `GET /v1/queues`.")
     private boolean json;
@@ -97,8 +98,10 @@ public final class QueuesCommand implements Runnable {
         var prefixes = Stream.concat(present.stream().map(String::valueOf), names)
                 .collect(Collectors.joining(" "));
         return (prefixes.matches(PLAIN_PREFIXES)
-                ? "`bell config redeliver-prefixes \"" + prefixes + "\"` turns on redelivery"
-                : "add their prefixes to the setting redeliver-prefixes")
+                && Setting.REDELIVER_PREFIXES.problemWith(prefixes) == null
+                        ? "`bell config redeliver-prefixes \"" + prefixes
+                                + "\"` turns on redelivery"
+                        : "add their prefixes to the setting redeliver-prefixes")
                 + ". Add keys without jobs to redeliver-exclude instead";
     }
 

@@ -111,11 +111,12 @@ class RedeliveryScopeTest {
                 "app:7:lmtr-a"))
             take(key, "BRPOP # 0");
         for (var key : List.of("rq:queue:a", "resque:queue:a", "resque:shop:queue:a", "vouchers",
-                "shop:queue:songs"))
+                "picturesque:queue:songs"))
             take(key, "LPOP #");
         for (var key : List.of("schedule", "shop:production:retry", "user:7:schedule", "reschedule",
                 "schedule:a"))
             take(key, TAKE_DUE + "#");
+        take("user:alice:schedule", TAKE_DUE.replace(",'limit',0,1", "") + "#");
         for (var key : List.of("huey.schedule.a", "a:schedule"))
             take(key, TAKE_ALL_DUE + "#");
         for (var key : List.of("huey.redis.a", "asgi:channel", "retry"))

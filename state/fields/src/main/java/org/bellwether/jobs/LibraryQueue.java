@@ -16,7 +16,7 @@ public enum LibraryQueue {
     /// RQ records a job through a second connection. Narrower names come first.
     RQ("rq:queue:*", Client.DROPS_JOBS, "blpop lpop"),
     /// Without `resque` in the namespace, a polled list could hold anything.
-    RESQUE("*resque*:queue:*", Client.KEEPS_JOBS, "lpop"),
+    RESQUE("resque*:queue:*", Client.KEEPS_JOBS, "lpop"),
     /// Sidekiq sends nothing after its pop.
     SIDEKIQ("queue:*", Client.KEEPS_JOBS, "brpop"),
     /// A script takes one due job, which the scheduler then pushes.
@@ -47,6 +47,8 @@ public enum LibraryQueue {
             Map.entry(":prioritized", ":marker"), Map.entry(":delayed", ":marker"),
             Map.entry("", ":notify"), Map.entry(":delayed", ":notify"),
             Map.entry(":reserved", ":notify"));
+    /// Django Channels also acknowledges a message with a pop, so redelivery would repeat it.
+    private static final Bytes CHANNELS_PREFIX = Bytes.utf8("asgi");
     private static final String CELERY_PRIORITY = "\u0006\u0016";
     private static final List<String> CELERY_KEY_PARTS = List.of("_kombu.binding.", "unacked_index",
             "unacked_mutex", "celery-task-meta-", CELERY_PRIORITY);
@@ -139,11 +141,16 @@ public enum LibraryQueue {
     }
 
     /// Whether the key is a list of tokens, in any namespace.
-    public static boolean isSemaphore(Bytes key) {
+    static boolean isSemaphore(Bytes key) {
         var text = textOf(key);
         for (var name : SEMAPHORES)
             if (name.startIn(text) >= 0) return true;
         return false;
+    }
+
+    /// Whether clients pop from such a key, but redelivery would harm them.
+    public static boolean holdsNoJobs(Bytes key) {
+        return isSemaphore(key) || key.startsWith(CHANNELS_PREFIX);
     }
 
     /// Whether only Celery uses such a key. The application may put any prefix before it.

@@ -68,6 +68,8 @@ final class WriteTakes implements TakeListener {
         boolean isRead;
         /// Whether the write has read the lowest scores, as a scheduler does.
         boolean isScheduleRead;
+        /// Whether its last read has ended with a limit of one.
+        boolean isOneRead;
         PopForm form = PopForm.OTHER;
         boolean hasGrown;
     }
@@ -102,6 +104,7 @@ final class WriteTakes implements TakeListener {
         if (call == null || !role.isRead()) return;
         var queue = queue(firstKey());
         queue.isRead = true;
+        queue.isOneRead = call.arguments().size() > 3 && call.arguments().getLast().isWord("1");
         queue.isScheduleRead |= role == QueueRole.SCORE_READ && PollFinder.readsLowestScores(call);
     }
 
@@ -229,8 +232,10 @@ final class WriteTakes implements TakeListener {
         queue.taken += entries;
     }
 
+    /// A scheduler removes the one due member that it has read, or the whole range.
     private PopForm formOf(UsedQueue queue) {
-        boolean isKnown = isSingle || (queue.isScheduleRead && role.isRemoval());
+        boolean isKnown = isSingle || (queue.isScheduleRead && (role == QueueRole.REMOVAL
+                || (role == QueueRole.MEMBER_REMOVAL && queue.isOneRead)));
         return call != null && isKnown ? PopForm.of(call.signature(), role) : PopForm.OTHER;
     }
 

@@ -112,6 +112,8 @@ final class KnownQueue {
     void onTake(Take take, RedeliveryScope settings, long nowMillis) {
         if (take.fate() == Take.Fate.RETURNED) {
             redelivered += take.elements();
+            // Its pop was covered, even if this leader has seen none.
+            isEvident |= takes == 0 && !settings.covers(key.key());
             return;
         }
         type = take.type();
@@ -220,7 +222,7 @@ final class KnownQueue {
             long nowMillis) {
         if (isRecorded || isWakeUpKey) return Protection.LIBRARY;
         boolean isCovered = settings.covers(key.key(), isEvident);
-        if (settings.excludes(key.key()) || (!isCovered && LibraryQueue.isSemaphore(key.key())))
+        if (settings.excludes(key.key()) || (!isCovered && LibraryQueue.holdsNoJobs(key.key())))
             return Protection.EXCLUDED;
         if (type == ValueType.ZSET && !redeliversSortedSets) return Protection.NONE;
         return isCovered && !escapesRedelivery && nowMillis >= overLimitUntilMillis

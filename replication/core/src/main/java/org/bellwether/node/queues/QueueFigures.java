@@ -40,7 +40,8 @@ public record QueueFigures(int database, Bytes key, String type, long length, in
         REDELIVERY,
         /// The library keeps its own record of the job, or the key only wakes workers up.
         LIBRARY,
-        /// Nothing, because of the setting `redeliver-exclude`, or because it is a known semaphore.
+        /// Nothing, because of the setting `redeliver-exclude`, or because it is known to hold no
+        /// jobs.
         EXCLUDED,
         /// Nothing.
         NONE
