@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteTakes implements TakeListener {
     /// A write that uses more collections is no worker's.
     private static final int KEYS_MAX = 4096;
+    private static final Bytes ONE = Bytes.utf8("1");
 
     private final CommandExecutor execution;
     private final ChangedKeyspace keyspace;
@@ -104,7 +105,7 @@ final class WriteTakes implements TakeListener {
         if (call == null || !role.isRead()) return;
         var queue = queue(firstKey());
         queue.isRead = true;
-        queue.isOneRead = call.arguments().size() > 3 && call.arguments().getLast().isWord("1");
+        queue.isOneRead = call.arguments().size() > 3 && call.arguments().getLast().equals(ONE);
         queue.isScheduleRead |= role == QueueRole.SCORE_READ && PollFinder.readsLowestScores(call);
     }
 
