@@ -4,6 +4,7 @@ const { Queue, Worker } = require('bullmq');
 const { report, serve } = require('./requests');
 
 const PART = 50;
+const USES_DEFAULTS = process.env.CLIENT_SETTINGS === 'DEFAULTS';
 const [role, target, ...rest] = process.argv.slice(2);
 const connection = Number(target) ? { host: '127.0.0.1', port: Number(target), db: 3 } : require(target);
 
@@ -68,7 +69,7 @@ if (role === 'clean') {
   };
   // By default, a job whose pop got no reply is given to another worker after 30 to 60 s.
   // A job of a stalled backlog can stall again in the failover.
-  const stalls = { lockDuration: 8000, stalledInterval: 2000, maxStalledCount: 3 };
+  const stalls = USES_DEFAULTS ? {} : { lockDuration: 8000, stalledInterval: 2000, maxStalledCount: 3 };
   new Worker('jobs', work, { connection, concurrency: 4, ...stalls })
     .on('error', report).once('ready', () => console.log('ready'));
   process.stdin.on('end', () => process.exit()).resume();

@@ -9,6 +9,7 @@ import kombu.transport.redis
 from celery import Celery, group, signals
 
 BULK = 1000
+USES_DEFAULTS = os.environ.get('CLIENT_SETTINGS') == 'DEFAULTS'
 role, target, *backlog = sys.argv[1:]
 if target.isdigit():
     app = Celery('jobs', broker=f'redis://127.0.0.1:{target}/5', backend=f'redis://127.0.0.1:{target}/6')
@@ -67,8 +68,8 @@ if role == 'fill':
     fill(*backlog)
 elif role == 'work':
     signals.worker_ready.connect(lambda **_: say('ready'), weak=False)
-    app.worker_main(['--quiet', 'worker', '--concurrency=2', f'--hostname=worker-{os.getpid()}',
-                     '--without-gossip', '--without-mingle', '--without-heartbeat'])
+    flags = [] if USES_DEFAULTS else ['--without-gossip', '--without-mingle', '--without-heartbeat']
+    app.worker_main(['--quiet', 'worker', '--concurrency=2', f'--hostname=worker-{os.getpid()}', *flags])
 else:
     say('ready')
     for request in map(str.strip, sys.stdin):

@@ -11,6 +11,7 @@ from rq import Queue, Retry, Worker, get_current_job
 from rq.scheduler import RQScheduler
 
 RETRIES = 3
+USES_DEFAULTS = os.environ.get('CLIENT_SETTINGS') == 'DEFAULTS'
 
 
 def say(line):
@@ -26,6 +27,8 @@ def work(job):
 def add(job):
     # Without an interval, the worker ignores an error of the request that stores the retry.
     options = dict(job_id=job, retry=Retry(RETRIES, interval=1))
+    if USES_DEFAULTS and not job.startswith('retried'):
+        del options['retry']
     if job.startswith('delayed'):
         queue.enqueue_in(timedelta(seconds=1), '__main__.work', job, **options)
     else:
@@ -49,9 +52,10 @@ settings = runpy.run_path(target)
 queue = Queue(connection=settings['connection'])
 say('ready')
 if role == 'work':
-    Worker([queue], connection=queue.connection).work(logging_level='WARNING')
+    Worker([queue], connection=queue.connection).work(logging_level='WARNING', with_scheduler=USES_DEFAULTS)
 else:
-    threading.Thread(target=run_scheduler, daemon=True).start()
+    if not USES_DEFAULTS:
+        threading.Thread(target=run_scheduler, daemon=True).start()
     for request in map(str.strip, sys.stdin):
         try:
             add(request)

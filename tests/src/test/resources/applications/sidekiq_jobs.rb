@@ -1,4 +1,5 @@
 # A producer or a worker of Sidekiq. See JobQueuesTest for the arguments and the output.
+require 'openssl'
 require 'sidekiq'
 
 BULK = 1000
@@ -74,7 +75,7 @@ else
     ids = line.split
     ids.one? ? add(ids.first) : schedule_together(ids)
     ids.each { |id| say "added #{id}" }
-  rescue IS_VERSION_6 ? Redis::BaseError : RedisClient::Error => e
+  rescue IS_VERSION_6 ? Redis::BaseError : RedisClient::Error, SystemCallError, OpenSSL::SSL::SSLError => e
     ids.each { |id| say "failed #{id} #{e.message}" }
   end
 end

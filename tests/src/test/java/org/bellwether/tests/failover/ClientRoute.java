@@ -4,11 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.tests.redis.QueueLibrary;
 
-/// How a library finds a server. The settings follow `docs/job-queues.md`.
-///
-/// Sidekiq, Celery and Huey drop a job that they have received if a later request for it fails, such
-/// as the one that stores its retry. Their settings repeat such requests for longer than a failover
-/// takes, so the test needs no tolerance for lost jobs.
+/// How a library finds a server.
 enum ClientRoute {
     HAPROXY, SENTINEL;
 
@@ -37,6 +33,10 @@ enum ClientRoute {
                 .replace("CA_FILE", caFile.toString());
     }
 
+    private static String unlessDefaults(String lines) {
+        return ClientSettings.CHOSEN == ClientSettings.DEFAULTS ? "" : lines;
+    }
+
     /// Each Sidekiq process has a scheduler. The worker has those of eight, so that a fault is likely
     /// to meet a job on its way out of the schedule.
     private String sidekiq() {
@@ -51,11 +51,8 @@ enum ClientRoute {
                 login = { username: 'USER', password: 'PASSWORD' }
                 %s
                 redis.merge!(ssl: true, ssl_params: { ca_file: 'CA_FILE' }, **login)
+                """.formatted(address) + unlessDefaults("""
                 redis.merge!(reconnect_attempts: 30, reconnect_delay: 0.1, reconnect_delay_max: 1)
-                Sidekiq.configure_server { |config| config.redis = redis.merge(size: 16) }
-                Sidekiq.configure_client { |config| config.redis = redis }
-                Sidekiq.options[:poll_interval_average] = 0.5
-                Sidekiq.on(:startup) { 7.times { Sidekiq::Scheduled::Poller.new.start } }
                 Redis::Client.prepend(Module.new do
                   def establish_connection
                     super
@@ -63,7 +60,12 @@ enum ClientRoute {
                     raise Redis::CannotConnectError, e.message
                   end
                 end)
-                """.formatted(address);
+                """) + """
+                Sidekiq.configure_server { |config| config.redis = redis.merge(size: 16) }
+                Sidekiq.configure_client { |config| config.redis = redis }
+                Sidekiq.options[:poll_interval_average] = 0.5
+                Sidekiq.on(:startup) { 7.times { Sidekiq::Scheduled::Poller.new.start } }
+                """;
     }
 
     private String celery() {
@@ -80,12 +82,13 @@ enum ClientRoute {
         };
         // By default, Celery runs a job that it has recorded and then dropped after an hour.
         return address + """
-                broker_transport_options['visibility_timeout'] = 20
                 broker_use_ssl = {'ssl_cert_reqs': 'required', 'ssl_ca_certs': 'CA_FILE'}
+                """ + unlessDefaults("""
+                broker_transport_options['visibility_timeout'] = 20
                 task_acks_late = True
                 task_publish_retry_policy = dict(max_retries=60, interval_start=0,
                                                  interval_step=0.2, interval_max=0.5)
-                """;
+                """);
     }
 
     private String redisPy() {
@@ -106,8 +109,10 @@ enum ClientRoute {
     /// The option `retry` of redis-py 4 does not cover the transactions that Huey sends for each job.
     private String huey(String className) {
         return redisPy() + """
-                import logging
                 from huey import %1$s
+                huey = %1$s('jobs', connection_pool=connection.connection_pool)
+                """.formatted(className) + unlessDefaults("""
+                import logging
                 from redis import RedisError
                 from redis.backoff import ConstantBackoff
                 from redis.retry import Retry
@@ -117,10 +122,9 @@ enum ClientRoute {
                     return lambda *args, **options: retry.call_with_retry(
                         lambda: call(*args, **options), lambda error: logging.warning(repr(error)))
 
-                huey = %1$s('jobs', connection_pool=connection.connection_pool)
                 for name in 'enqueue', 'add_to_schedule', 'peek_data', 'pop_data', 'put_data':
                     setattr(huey.storage, name, retrying(getattr(huey.storage, name)))
-                """.formatted(className);
+                """);
     }
 
     private String bullMq() {

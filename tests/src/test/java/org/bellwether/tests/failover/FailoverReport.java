@@ -10,6 +10,7 @@ import org.bellwether.cli.terminal.TextTable;
 final class FailoverReport {
     private static final List<ToIntFunction<QueueApplication>> COLUMNS = List.of(
             each -> each.added("").size(), each -> each.missing("").size(),
+            each -> each.stuck().size(),
             each -> each.repeated("").size(), each -> each.refused(""),
             each -> each.exits().size());
 
@@ -28,9 +29,10 @@ final class FailoverReport {
         return table.toString();
     }
 
-    /// Returns one system's half of the table in `docs/failover-results.md`.
+    /// Returns one system's half of a table in `docs/failover-results.md`.
     static String totals(List<QueueApplication> applications) {
-        return "| Library and route | Jobs added | Lost | Run twice | Failed to add | Worker exits |\n"
+        return "| Library and route | Jobs added | Lost | Stuck | Run twice | Failed to add |"
+                + " Worker exits |\n"
                 + applications.stream().map(each -> row(each.name(), List.of(each)))
                         .collect(Collectors.joining())
                 + row("**all**", applications);

@@ -45,6 +45,8 @@ final class FailoverRun implements AutoCloseable {
     private static final int OUTAGE_TICKS = 8 * TICKS_PER_SECOND;
     /// Celery looks for dropped jobs every 100 s.
     private static final Duration LAST_JOBS_TIMEOUT = Duration.ofSeconds(130);
+    /// The lock of a dead RQ scheduler lasts 61 s, and BullMQ finds a stalled job within 90 s.
+    private static final Duration STUCK_JOBS_TIMEOUT = Duration.ofSeconds(90);
 
     private final ReplicatedServers servers;
     private final List<QueueApplication> applications = new ArrayList<>();
@@ -67,7 +69,8 @@ final class FailoverRun implements AutoCloseable {
                 .writeString(dir.resolve("haproxy.cfg"), servers.haProxyConfig(port)).toString());
         for (var library : LIBRARIES) {
             // redis-py would parse all public CAs for each connection, and RQ connects for each job.
-            var program = Stream.concat(Stream.of("env", "SSL_CERT_FILE=" + servers.caFile()),
+            var program = Stream.concat(Stream.of("env", "SSL_CERT_FILE=" + servers.caFile(),
+                    "CLIENT_SETTINGS=" + ClientSettings.CHOSEN),
                     library.program().stream()).toList();
             for (var route : ClientRoute.values()) {
                 var name = (library + "-" + route).toLowerCase(Locale.ROOT);
@@ -182,7 +185,8 @@ final class FailoverRun implements AutoCloseable {
             int leader = servers.awaitHealthy();
             loads.forEach(load -> load.scheduleBacklog(name));
             // The schedulers poll at different moments, so they take turns to time the event.
-            loads.get(i % loads.size()).awaitScheduler();
+            var working = loads.stream().filter(load -> !load.isStuck()).toList();
+            if (!working.isEmpty()) working.get(i % working.size()).awaitScheduler();
             System.out.printf("%tT %s %d: n%d leads%n", LocalTime.now(ZoneOffset.UTC), name, i + 1,
                     leader);
             event.accept(leader);
@@ -204,10 +208,20 @@ final class FailoverRun implements AutoCloseable {
         Await.until("the load to continue", () -> ticks.get() >= enough);
     }
 
+    /// Starts new workers, so that jobs behind a stuck worker or scheduler do not count as lost.
+    void rescueStuckJobs() {
+        awaitJobs(STUCK_JOBS_TIMEOUT);
+        applications.forEach(QueueApplication::addWorkerIfJobsAreMissing);
+    }
+
     /// Waits until all acknowledged jobs are done, or the missing ones must count as lost.
     void awaitLastJobs() {
+        awaitJobs(LAST_JOBS_TIMEOUT);
+    }
+
+    private void awaitJobs(Duration idleTimeout) {
         long progressNanos = System.nanoTime();
-        while (System.nanoTime() - progressNanos < LAST_JOBS_TIMEOUT.toNanos()
+        while (System.nanoTime() - progressNanos < idleTimeout.toNanos()
                 && !applications.stream()
                         .allMatch(each -> each.isProducerIdle() && each.missing("").isEmpty())) {
             int runs = runs();

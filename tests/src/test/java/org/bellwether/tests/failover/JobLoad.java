@@ -1,5 +1,6 @@
 package org.bellwether.tests.failover;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.tests.harness.Await;
@@ -9,6 +10,7 @@ final class JobLoad {
     static final int TICKS_PER_SECOND = 10;
     private static final String DELAYED = "delayed";
     private static final List<String> KINDS = List.of("plain", DELAYED, "plain", "retried");
+    private static final Duration STUCK_AFTER = Duration.ofSeconds(15);
 
     private record Size(int jobsPerMinute, int backlogJobs) {}
 
@@ -16,6 +18,8 @@ final class JobLoad {
     private final Size size;
     private int nextNumber;
     private volatile int firstScheduledNumber;
+    /// When the oldest job was scheduled that the scheduler has not caught up with; 0 at first.
+    private volatile long behindSinceNanos;
 
     JobLoad(QueueApplication application) {
         this.application = application;
@@ -46,6 +50,7 @@ final class JobLoad {
     }
 
     private synchronized void schedule(String phase, int count) {
+        if (behindSinceNanos == 0 || hasRunScheduledJob()) behindSinceNanos = System.nanoTime();
         firstScheduledNumber = nextNumber;
         application.requestScheduledJobs(
                 Stream.generate(() -> nextId(DELAYED, phase)).limit(count).toList());
@@ -56,10 +61,22 @@ final class JobLoad {
     }
 
     /// Waits until the first job of the last [#scheduleOne] or [#scheduleBacklog] has run. A later
-    /// scheduled job counts too, because that one may be lost.
+    /// scheduled job counts too, because that one may be lost. Gives up if [#isStuck].
     void awaitScheduler() {
-        Await.until(application.name() + " to run a scheduled job", () -> application.done(DELAYED)
-                .stream().anyMatch(id -> numberOf(id) >= firstScheduledNumber));
+        Await.until(application.name() + " to run a scheduled job",
+                () -> hasRunScheduledJob() || isStuck());
+    }
+
+    /// Returns whether a library with default settings has stopped running scheduled jobs.
+    boolean isStuck() {
+        return ClientSettings.CHOSEN == ClientSettings.DEFAULTS
+                && System.nanoTime() - behindSinceNanos > STUCK_AFTER.toNanos()
+                && !hasRunScheduledJob();
+    }
+
+    private boolean hasRunScheduledJob() {
+        return application.done(DELAYED).stream()
+                .anyMatch(id -> numberOf(id) >= firstScheduledNumber);
     }
 
     private static int numberOf(String id) {

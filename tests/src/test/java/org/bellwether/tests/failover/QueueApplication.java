@@ -21,8 +21,10 @@ public final class QueueApplication implements AutoCloseable {
     private final List<String> program;
     private final String settings;
     private final BellProcess producer;
-    /// All but the last have exited.
+    /// The last one is supervised.
     private final List<BellProcess> workers = new ArrayList<>();
+    private final List<BellProcess> exitedWorkers = new ArrayList<>();
+    private List<String> missingBeforeExtraWorker = List.of();
     private int requests;
 
     public QueueApplication(String name, QueueLibrary library, List<String> program,
@@ -52,7 +54,22 @@ public final class QueueApplication implements AutoCloseable {
     }
 
     public synchronized void supervise() {
-        if (!workers.getLast().isAlive()) startWorker();
+        if (workers.getLast().isAlive()) return;
+        System.out.println("the worker of " + name + " has exited");
+        exitedWorkers.add(workers.getLast());
+        startWorker();
+    }
+
+    /// The present worker keeps running, because stopping it could lose the jobs that it holds.
+    synchronized void addWorkerIfJobsAreMissing() {
+        missingBeforeExtraWorker = missing("");
+        if (!missingBeforeExtraWorker.isEmpty()) startWorker();
+    }
+
+    /// Returns the jobs that ran only after [#addWorkerIfJobsAreMissing].
+    synchronized List<String> stuck() {
+        var done = new HashSet<>(done(""));
+        return missingBeforeExtraWorker.stream().filter(done::contains).toList();
     }
 
     QueueLibrary library() {
@@ -113,7 +130,7 @@ public final class QueueApplication implements AutoCloseable {
 
     /// Returns the last error of each worker that has exited.
     synchronized List<String> exits() {
-        return workers.subList(0, workers.size() - 1).stream()
+        return exitedWorkers.stream()
                 .map(worker -> worker.lines().reversed().stream()
                         .filter(line -> line.contains("Error")).findFirst().orElse("no error"))
                 .toList();

@@ -32,6 +32,10 @@ class QueueFailoverTest {
         try (var servers = new BellwetherServers(dir); var run = new FailoverRun(servers)) {
             servers.configure();
             run.start(dir);
+            if (ClientSettings.CHOSEN == ClientSettings.DEFAULTS) {
+                measure(run, () -> run.runPartitions(servers));
+                return;
+            }
             run.runPlannedEvents(() -> {
                 run.awaitLastJobs();
                 servers.awaitPopsConfirmed();
@@ -75,9 +79,15 @@ class QueueFailoverTest {
     private static void measureRedis(Path dir) throws Exception {
         try (var servers = new SentinelServers(dir); var run = new FailoverRun(servers)) {
             run.start(dir);
-            run.runPlannedEvents(() -> {});
-            run.runFailures();
-            run.awaitLastJobs();
+            measure(run, () -> {});
         }
+    }
+
+    private static void measure(FailoverRun run, Runnable partitions) {
+        run.runPlannedEvents(() -> {});
+        run.runFailures();
+        partitions.run();
+        if (ClientSettings.CHOSEN == ClientSettings.DEFAULTS) run.rescueStuckJobs();
+        run.awaitLastJobs();
     }
 }
