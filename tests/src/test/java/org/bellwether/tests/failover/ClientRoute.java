@@ -102,7 +102,14 @@ enum ClientRoute {
                     nodes = [('127.0.0.1', port) for port in PORTS]
                     sentinel = Sentinel(nodes, sentinel_kwargs=login, **login)
                     connection = sentinel.master_for('mymaster', db=DATABASE)
-                    """;
+                    """ + unlessDefaults("""
+                    # redis-py forgets a Sentinel if two threads reorder the list at once.
+                    class FixedOrder(list):
+                        def __setitem__(self, *_):
+                            pass
+
+                    sentinel.sentinels = FixedOrder(sentinel.sentinels)
+                    """);
         };
     }
 
