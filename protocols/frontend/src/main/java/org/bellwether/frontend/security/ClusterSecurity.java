@@ -63,7 +63,7 @@ public final class ClusterSecurity implements AutoCloseable {
     /// @param dir  the node's data folder, for the audit log. Nothing is written while the cluster is open
     public ClusterSecurity(Executor loop, SecurityRecord atStart, Path dir) {
         this.audit = new AuditLog(new AuditFiles(dir), loop);
-        this.passwords = new PasswordChecks(loop);
+        this.passwords = new PasswordChecks(loop, failures);
         apply(atStart);
     }
 
@@ -303,17 +303,21 @@ public final class ClusterSecurity implements AutoCloseable {
             done.accept(new Answer.Busy());
             return;
         }
+        boolean exists = user != null || name.equals(User.DEFAULT);
         boolean beginsCheck = passwords.known(name, password) == null
                 && !passwords.isChecking(name, password);
         if (beginsCheck && !failures.allowsAddress(from)) {
-            if (user != null || name.equals(User.DEFAULT)) failures.addForName(from, name);
+            if (exists) failures.addForName(from, name);
             done.accept(new Answer.Busy());
             return;
         }
-        // A check counts as a failure until it has succeeded, so that one address cannot fill the queue.
-        if (beginsCheck) failures.add(from, name);
-        passwords.check(user, name, password, result -> {
-            if (beginsCheck && result != PasswordChecks.Result.WRONG) failures.remove(from, name);
+        // A check counts as a failure until it has succeeded, so that guesses cannot run side by
+        // side.
+        if (beginsCheck) failures.addForName(from, name);
+        passwords.check(user, name, password, from, result -> {
+            boolean counts = result == PasswordChecks.Result.WRONG
+                    || (result == PasswordChecks.Result.BUSY && exists);
+            if (beginsCheck && !counts) failures.removeForName(from, name);
             done.accept(switch (result) {
                 case RIGHT -> open(name, password);
                 case WRONG -> new Answer.Wrong();

@@ -33,11 +33,15 @@ final class FailedLogins {
     /// @param name empty for all users
     private record Source(Bytes network, String name) {
         static Source of(InetAddress from, String name) {
-            byte[] bytes = from.getAddress();
-            return new Source(Bytes.wrap(from instanceof Inet6Address
-                    ? Arrays.copyOf(bytes, NETWORK_BYTES)
-                    : bytes), name);
+            return new Source(networkOf(from), name);
         }
+    }
+
+    /// Returns the part of an address that identifies a client.
+    static Bytes networkOf(InetAddress from) {
+        byte[] bytes = from.getAddress();
+        return Bytes
+                .wrap(from instanceof Inet6Address ? Arrays.copyOf(bytes, NETWORK_BYTES) : bytes);
     }
 
     FailedLogins(LongSupplier nanoTime) {
@@ -59,8 +63,7 @@ final class FailedLogins {
         return until == null || until - nanoTime.getAsLong() <= nanosMax;
     }
 
-    void add(InetAddress from, String name) {
-        addForName(from, name);
+    void addForAddress(InetAddress from) {
         add(Source.of(from, ""), ADDRESS_INTERVAL_NANOS);
     }
 
@@ -68,10 +71,12 @@ final class FailedLogins {
         add(Source.of(from, name), NAME_INTERVAL_NANOS);
     }
 
-    /// Takes back one [#add].
-    void remove(InetAddress from, String name) {
-        add(Source.of(from, name), -NAME_INTERVAL_NANOS);
-        add(Source.of(from, ""), -ADDRESS_INTERVAL_NANOS);
+    /// Takes back one [#addForName].
+    void removeForName(InetAddress from, String name) {
+        forgotten.computeIfPresent(Source.of(from, name),
+                (_, until) -> until - nanoTime.getAsLong() <= NAME_INTERVAL_NANOS
+                        ? null
+                        : until - NAME_INTERVAL_NANOS);
     }
 
     private void add(Source source, long interval) {

@@ -2,6 +2,7 @@ package org.bellwether.frontend.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -9,12 +10,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -29,22 +27,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Used on the node's event loop.
 final class PasswordChecks implements AutoCloseable {
-    /// Checks that wait for the thread. More are refused.
-    static final int WAITING_MAX = 64;
+
     private static final int WRONG_MAX = 1_000;
     private static final int KEY_BYTES = 32;
 
     /// The result of a check.
     enum Result {
         RIGHT, WRONG,
-        /// Too many checks are waiting.
+        /// Too many checks are waiting, or too many of this address have failed.
         BUSY
     }
 
-    private final Executor loop;
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(WAITING_MAX),
-            task -> Thread.ofPlatform().name("passwords").daemon().unstarted(task));
+    private final HashingQueue queue;
+    private final FailedLogins failures;
     private final SecretKeySpec key;
     /// Made at the first login, because that loads many classes.
     private @Nullable Mac reusedMac;
@@ -54,8 +49,9 @@ final class PasswordChecks implements AutoCloseable {
     private Set<Bytes> wrong = new HashSet<>();
     private final Map<Bytes, List<Consumer<Result>>> running = new HashMap<>();
 
-    PasswordChecks(Executor loop) {
-        this.loop = loop;
+    PasswordChecks(Executor loop, FailedLogins failures) {
+        this.queue = new HashingQueue(loop);
+        this.failures = failures;
         byte[] random = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(random);
         this.key = new SecretKeySpec(random, "HmacSHA256");
@@ -63,7 +59,8 @@ final class PasswordChecks implements AutoCloseable {
 
     /// @param user null if there is no such user; this takes as long as a wrong password
     /// @param done called on the loop, at once if the password is known
-    void check(@Nullable User user, String name, byte[] password, Consumer<Result> done) {
+    void check(@Nullable User user, String name, byte[] password, InetAddress from,
+            Consumer<Result> done) {
         var memo = memo(name, password);
         var match = known.get(memo);
         if (match != null && user != null && user.passwords().contains(match)) {
@@ -76,28 +73,33 @@ final class PasswordChecks implements AutoCloseable {
             together.add(done);
             return;
         }
-        var callers = new ArrayList<>(List.of(done));
-        running.put(memo, callers);
+        running.put(memo, new ArrayList<>(List.of(done)));
         var digest = PasswordHash.digest(password);
         var hashes = user == null ? List.<PasswordHash>of() : user.passwords();
         // The users may change during the check.
         var wrongNow = wrong;
-        try {
-            thread.execute(() -> {
-                var found = match(hashes, digest);
-                loop.execute(() -> {
-                    running.remove(memo);
-                    if (found != null) known.put(memo, found);
+        var task = new HashingQueue.Task(() -> {
+            boolean isAllowed = failures.allowsAddress(from);
+            if (!isAllowed) answer(memo, Result.BUSY);
+            return isAllowed;
+        }, () -> {
+            var found = match(hashes, digest);
+            return () -> {
+                if (found == null) {
+                    failures.addForAddress(from);
                     if (wrongNow.size() == WRONG_MAX) wrongNow.clear();
-                    if (found == null) wrongNow.add(memo);
-                    var result = found == null ? Result.WRONG : Result.RIGHT;
-                    callers.forEach(caller -> caller.accept(result));
-                });
-            });
-        } catch (RejectedExecutionException full) {
-            running.remove(memo);
-            done.accept(Result.BUSY);
-        }
+                    wrongNow.add(memo);
+                } else {
+                    known.put(memo, found);
+                }
+                answer(memo, found == null ? Result.WRONG : Result.RIGHT);
+            };
+        });
+        if (!queue.add(FailedLogins.networkOf(from), task)) answer(memo, Result.BUSY);
+    }
+
+    private void answer(Bytes memo, Result result) {
+        Objects.requireNonNull(running.remove(memo)).forEach(caller -> caller.accept(result));
     }
 
     /// Runs slow work on the thread of the checks.
@@ -105,15 +107,10 @@ final class PasswordChecks implements AutoCloseable {
     /// @param done told the result on the loop
     /// @return false if too many checks are waiting; nothing happens then
     <T> boolean compute(Supplier<T> work, Consumer<? super T> done) {
-        try {
-            thread.execute(() -> {
-                var result = work.get();
-                loop.execute(() -> done.accept(result));
-            });
-            return true;
-        } catch (RejectedExecutionException full) {
-            return false;
-        }
+        return queue.add(this, new HashingQueue.Task(() -> true, () -> {
+            var result = work.get();
+            return () -> done.accept(result);
+        }));
     }
 
     private static @Nullable PasswordHash match(List<PasswordHash> hashes, String digest) {
@@ -163,6 +160,6 @@ final class PasswordChecks implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        queue.close();
     }
 }

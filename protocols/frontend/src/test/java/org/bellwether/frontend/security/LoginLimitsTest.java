@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.frontend.tls.InitialSecurity;
@@ -36,16 +37,35 @@ class LoginLimitsTest {
         var failures = new FailedLogins(() -> nanos);
         for (int i = 0; i < FailedLogins.FOR_NAME; i++) {
             assertTrue(failures.allowsName(HERE, "admin"));
-            failures.add(HERE, "admin");
+            failures.addForName(HERE, "admin");
         }
         assertFalse(failures.allowsName(HERE, "admin"));
         assertTrue(failures.allowsName(HERE, "app") && failures.allowsName(THERE, "admin"));
         for (int i = 0; i < FailedLogins.FOR_ADDRESS; i++)
-            failures.add(HERE, "user" + i);
+            failures.addForAddress(HERE);
         assertFalse(failures.allowsAddress(HERE));
         assertTrue(failures.allowsAddress(THERE));
         nanos += Duration.ofMinutes(2).toNanos();
         assertTrue(failures.allowsName(HERE, "admin") && failures.allowsAddress(HERE));
+    }
+
+    @Test
+    void manyUsersOfOneAddressWaitForTheirChecks_andAnotherAddressTakesTurns(@TempDir Path dir)
+            throws InterruptedException {
+        var loop = new LinkedBlockingQueue<Runnable>();
+        var initial = InitialSecurity.create(null, "the password", true, 0);
+        byte[] password = "the password".getBytes(UTF_8);
+        var here = new ArrayList<ClusterSecurity.Answer>();
+        var there = new ArrayList<ClusterSecurity.Answer>();
+        try (var security = new ClusterSecurity(loop::add, initial.settings(), dir)) {
+            for (int i = 0; i < SecuritySettings.USERS_MAX; i++)
+                security.logIn("user" + i, password, HERE, here::add);
+            security.logIn("admin", password, THERE, there::add);
+            while (there.isEmpty())
+                requireNonNull(loop.poll(60, TimeUnit.SECONDS)).run();
+            assertTrue(there.getFirst() instanceof ClusterSecurity.Answer.Welcome);
+            assertEquals(Collections.nCopies(2, new ClusterSecurity.Answer.Wrong()), here);
+        }
     }
 
     /// The checks of this test end only when it runs the tasks of the loop.
@@ -60,12 +80,12 @@ class LoginLimitsTest {
                 security.logIn("admin", ("guess" + i).getBytes(UTF_8), HERE, answers::add);
             int checked = 1_000 - answers.size();
             assertTrue(
-                    checked >= FailedLogins.FOR_NAME && checked < PasswordChecks.WAITING_MAX / 2);
+                    checked >= FailedLogins.FOR_NAME && checked < 3 * FailedLogins.FOR_NAME);
 
             var welcomed = new ArrayList<ClusterSecurity.Answer>();
             for (int i = 0; i < 1_000; i++)
                 security.logIn("admin", "the password".getBytes(UTF_8), THERE, welcomed::add);
-            for (int checks = 0; checks <= checked; checks++)
+            while (answers.size() + welcomed.size() < 2_000)
                 requireNonNull(loop.poll(60, TimeUnit.SECONDS)).run();
             security.logIn("admin", "the password".getBytes(UTF_8), THERE, welcomed::add);
             assertEquals(1_001, welcomed.stream()
