@@ -81,6 +81,7 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new PeerMessage.PieceRequest(1, 9), new PeerMessage.Piece(1, 6, PAYLOAD),
                 new PeerMessage.Heaps(Map.of(MEMBER.id(), 9L)), new PeerMessage.LeaderBusy(9),
                 new PeerMessage.JobsReturned(MEMBER.id(), "jobs"),
+                new PeerMessage.JobsRecorded(List.of(1L)),
                 new PeerMessage.Withdrawal(1, List.of(2)),
                 new PeerMessage.ExecutionTimes(1, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
     }

@@ -32,6 +32,8 @@ import org.bellwether.machine.call.ReturnedJobs;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.redelivery.PopReturn;
+import org.bellwether.machine.redelivery.WriteTakes;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;

@@ -23,6 +23,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.call.CallRunner;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -35,6 +36,8 @@ import org.bellwether.machine.keyspace.UploadedPieces;
 import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.KeyMutator;
 import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.redelivery.RunningWrite;
+import org.bellwether.machine.redelivery.WriteTakes;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.request.RulesVersion;
@@ -42,7 +45,7 @@ import org.bellwether.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
 /// Executes single commands on the rows of one entry. Each sees the changes of the previous ones.
-public final class CommandExecutor {
+public final class CommandExecutor implements RunningWrite {
     private final ChangedKeyspace keyspace;
     private final Limits limits;
     private final int version;
@@ -83,6 +86,7 @@ public final class CommandExecutor {
         calls.setHeldBytesMax(bytes);
     }
 
+    @Override
     public ChangedKeyspace keyspace() {
         return keyspace;
     }
@@ -93,11 +97,13 @@ public final class CommandExecutor {
         takes = ofWrite;
     }
 
-    CallRunner calls() {
+    @Override
+    public CallRunner calls() {
         return calls;
     }
 
-    KeyMutator keys() {
+    @Override
+    public KeyMutator keys() {
         return keys;
     }
 
@@ -172,6 +178,7 @@ public final class CommandExecutor {
         };
     }
 
+    @Override
     public Outcome perform(Command.Plain command) {
         return perform(0, command);
     }

@@ -13,6 +13,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
+import org.bellwether.machine.call.CallRunner;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Items;

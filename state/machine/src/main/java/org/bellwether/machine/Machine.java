@@ -21,6 +21,7 @@ import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.PopId;
+import org.bellwether.machine.call.CallRunner;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;

@@ -13,6 +13,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.machine.call.CallRunner;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -23,6 +24,7 @@ import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
+import org.bellwether.machine.redelivery.PollFinder;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.tree.TurnOverException;
@@ -94,7 +96,8 @@ public final class OpenEntry {
         this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());
         this.journal = new Journal(limits.pieceBytes());
         this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
-        var calls = CallRunner.forLeader(start.calls(), start.limits(), limits, journal,
+        var calls = CallRunner.forLeader(start.calls(), start.limits(), limits.bytesMax(),
+                limits.rowBytesMax(), journal,
                 host.budget());
         calls.setHeldBytesMax(Math.max(commandBytesMax, limits.rowBytesMax()));
         journal.drawOn(host.budget());

@@ -6,6 +6,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.call.CallRunner;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;

@@ -87,12 +87,17 @@ class ArchitectureTest {
             module("machine.scope").uses("jobs").uses("fields")
                     .uses("machine.mutation", "machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
-            module("machine.call").uses("jobs")
+            module("machine.call").uses("jobs", "machine.mutation", "storage")
                     .uses("request", "machine.scope", "machine.keyspace", "machine.tree", "fields",
                             "api")
                     .outside(JDK),
             module("machine.range").uses("machine.keyspace", "storage", "api").outside(JDK),
-            module("machine").uses("jobs").uses("memory").uses("machine.range")
+            module("machine.redelivery")
+                    .uses("jobs", "storage", "machine.call", "machine.scope", "machine.keyspace",
+                            "machine.tree", "machine.mutation", "request", "fields", "api")
+                    .outside(JDK),
+            module("machine").uses("jobs", "machine.redelivery").uses("memory")
+                    .uses("machine.range")
                     .uses("machine.call", "machine.scope", "machine.keyspace", "machine.tree",
                             "machine.mutation", "machine.number", "request", "fields", "storage",
                             "api")

@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.machine.redelivery;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -18,12 +18,12 @@ import org.bellwether.machine.tree.Work;
 final class RemovedElements {
     private static final int ELEMENT_STEPS = 50;
 
-    private final CommandExecutor execution;
+    private final RunningWrite execution;
     private final Work work;
     private final Map<Location, Map<Origin, TakenElements>> copies = new LinkedHashMap<>(2);
     private long bytes;
 
-    RemovedElements(CommandExecutor execution, Work work) {
+    RemovedElements(RunningWrite execution, Work work) {
         this.execution = execution;
         this.work = work;
     }

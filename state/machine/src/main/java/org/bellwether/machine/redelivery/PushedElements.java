@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.machine.redelivery;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,13 +21,13 @@ final class PushedElements {
     /// The rest of a pop goes into the log again, so a larger one stays whole.
     private static final long REST_BYTES_MAX = 64 * 1024;
 
-    private final CommandExecutor execution;
+    private final RunningWrite execution;
     private final Work work;
     private final Map<Pushed, Integer> counts = new HashMap<>();
 
     private record Pushed(Location key, Bytes element) {}
 
-    PushedElements(CommandExecutor execution, Work work) {
+    PushedElements(RunningWrite execution, Work work) {
         this.execution = execution;
         this.work = work;
     }

@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.machine.call;
 
 import java.util.List;
 import java.util.function.Function;
@@ -12,10 +12,6 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.StoreCall;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.QueueRole;
-import org.bellwether.machine.call.CallDefinition;
-import org.bellwether.machine.call.CallTable;
-import org.bellwether.machine.call.KeepingPop;
-import org.bellwether.machine.call.SortedSetLayout;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
@@ -34,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs calls, timers, and the typed commands that work on trees, each in a [CommandScope] and
 /// within its limit of work.
-final class CallRunner {
+public final class CallRunner {
     /// The work of all timers of one entry.
     private static final long TIMER_STEPS = 200_000;
     /// Gives each command of one revision other random numbers.
@@ -52,11 +48,11 @@ final class CallRunner {
     private long heldBytesMax = Long.MAX_VALUE;
 
     /// Creates a runner for entries, and for reads on the event loop.
-    CallRunner(CallTable table, Limits limits, TurnBudget budget) {
+    public CallRunner(CallTable table, Limits limits, TurnBudget budget) {
         this(table, limits, Limits.CALL_STEPS_MAX, Limits.ANSWER_BYTES_MAX, budget);
     }
 
-    CallRunner(CallTable table, Limits limits, long stepsMax, int replyBytesMax,
+    public CallRunner(CallTable table, Limits limits, long stepsMax, int replyBytesMax,
             TurnBudget budget) {
         this.table = table;
         this.limits = limits;
@@ -67,39 +63,40 @@ final class CallRunner {
 
     /// Creates a runner for the writes that the leader executes. Their time is limited, not their
     /// steps.
-    static CallRunner forLeader(CallTable table, Limits limits, WriteLimits write, Journal journal,
+    public static CallRunner forLeader(CallTable table, Limits limits, int replyBytesMax,
+            long blockBytesMax, Journal journal,
             TurnBudget budget) {
-        var runner = new CallRunner(table, limits, Long.MAX_VALUE / 2, write.bytesMax(), budget);
-        runner.blockBytesMax = write.rowBytesMax();
+        var runner = new CallRunner(table, limits, Long.MAX_VALUE / 2, replyBytesMax, budget);
+        runner.blockBytesMax = blockBytesMax;
         runner.journal = journal;
         return runner;
     }
 
-    Limits limits() {
+    public Limits limits() {
         return limits;
     }
 
     /// Limits the memory of each later call. That is only for calls whose outcome no other node
     /// computes.
-    void setHeldBytesMax(long bytes) {
+    public void setHeldBytesMax(long bytes) {
         heldBytesMax = bytes;
     }
 
-    SortedSetLayout sortedSets() {
+    public SortedSetLayout sortedSets() {
         return table.sortedSets();
     }
 
     /// Sets the listener of each later write.
-    void reportTakesTo(@Nullable TakeListener listener) {
+    public void reportTakesTo(@Nullable TakeListener listener) {
         takes = listener;
     }
 
     /// Returns the work of all calls so far.
-    long steps() {
+    public long steps() {
         return steps;
     }
 
-    Outcome read(Keyspace keyspace, int database, Read.AnyQuery query) {
+    public Outcome read(Keyspace keyspace, int database, Read.AnyQuery query) {
         var call = query.storeCall();
         long nowMillis = Math.max(query.nowMillis(), keyspace.now().clockMillis());
         var scope = new CommandScope(keyspace, setting(database, nowMillis, query.seed(),
@@ -107,14 +104,14 @@ final class CallRunner {
         return run(call.signature().redisName(), scope, taskOf(call), keyspace::revision);
     }
 
-    Outcome write(ChangedKeyspace keyspace, int database, StoreCall call) {
+    public Outcome write(ChangedKeyspace keyspace, int database, StoreCall call) {
         return write(keyspace, database, call.signature().redisName(), call.arguments().size(),
                 taskOf(call));
     }
 
     /// @param name      of the command, for the error after a bug
     /// @param arguments each raises the limit of work
-    Outcome write(ChangedKeyspace keyspace, int database, String name, int arguments,
+    public Outcome write(ChangedKeyspace keyspace, int database, String name, int arguments,
             Function<CommandScope, Result> task) {
         var now = keyspace.now();
         long seed = keyspace.revision().number() << Integer.SIZE ^ now.elapsedMillis()
@@ -129,21 +126,21 @@ final class CallRunner {
     }
 
     /// Runs a command for at most so many steps, and drops its changes and its reply.
-    void tryOut(Keyspace keyspace, int database, StoreCall call, long tryStepsMax) {
+    public void tryOut(Keyspace keyspace, int database, StoreCall call, long tryStepsMax) {
         run(call.signature().redisName(), scope(keyspace, database, new Work(tryStepsMax)),
                 taskOf(call), keyspace::revision);
     }
 
     /// Lets collections do the work that they have set their timers for. They share [#TIMER_STEPS],
     /// and what one leaves goes to those after it. Timers that find no steps left stay due.
-    void runTimers(ChangedKeyspace keyspace, List<Location> keys) {
+    public void runTimers(ChangedKeyspace keyspace, List<Location> keys) {
         long stepsEnd = steps + TIMER_STEPS;
         for (int i = 0; i < keys.size() && steps < stepsEnd; i++)
             runTimer(keyspace, keys.get(i), (stepsEnd - steps) / (keys.size() - i));
     }
 
-    /// A timer stops by itself, after at least one element. It has no limit of work, because a timer
-    /// that was refused once would be refused for ever.
+    /// A timer stops by itself, after at least one element. It has no limit of work, because a
+    /// timer that was refused once would be refused for ever.
     private void runTimer(ChangedKeyspace keyspace, Location key, long share) {
         var row = keyspace.stored(key.database(), key.key());
         if (row == null || !CollectionRow.isIn(row)) return;
@@ -165,7 +162,7 @@ final class CallRunner {
     }
 
     /// Returns a scope at the time of the last entry, without random numbers.
-    CommandScope scope(Keyspace keyspace, int database, Work work) {
+    public CommandScope scope(Keyspace keyspace, int database, Work work) {
         return new CommandScope(keyspace, setting(database, keyspace.now().clockMillis(), 0, work));
     }
 
@@ -174,7 +171,7 @@ final class CallRunner {
                 journal);
     }
 
-    QueueRole roleOf(StoreCall call) {
+    public QueueRole roleOf(StoreCall call) {
         return table.roleOf(call);
     }
 
@@ -187,7 +184,7 @@ final class CallRunner {
     }
 
     /// Only a read can be unknown here: the node has checked each write before it entered the log.
-    CallDefinition definitionOf(StoreCall call) {
+    public CallDefinition definitionOf(StoreCall call) {
         try {
             return table.definitionOf(call);
         } catch (IllegalArgumentException unknown) {

@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.machine.redelivery;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,6 +16,7 @@ import org.bellwether.fields.PopId;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.jobs.RedeliveryScope;
+import org.bellwether.machine.call.CallRunner;
 import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -31,18 +32,18 @@ import org.bellwether.request.RequestPart;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the commands of one write, finds what they take from queues, and keeps the elements whose
-/// only copy is the reply (ADR 32).
+/// Follows the commands of one write, finds what they take from queues, and keeps the elements
+/// whose only copy is the reply (ADR 32).
 ///
 /// A reply can have an element only if the write has popped it, or has read its queue before the
 /// removal. Such elements are copied until the write adds to a collection. So the scripts of rate
 /// limiters, and of libraries that record their jobs, pay next to nothing.
-final class WriteTakes implements TakeListener {
+public final class WriteTakes implements TakeListener {
     /// A write that uses more collections is no worker's.
     private static final int KEYS_MAX = 4096;
     private static final Bytes ONE = Bytes.utf8("1");
 
-    private final CommandExecutor execution;
+    private final RunningWrite execution;
     private final ChangedKeyspace keyspace;
     private final Work work;
     private final RemovedElements removed;
@@ -75,7 +76,7 @@ final class WriteTakes implements TakeListener {
         boolean hasGrown;
     }
 
-    WriteTakes(CommandExecutor execution, Work work) {
+    public WriteTakes(RunningWrite execution, Work work) {
         this.execution = execution;
         this.keyspace = execution.keyspace();
         this.work = work;
@@ -84,21 +85,21 @@ final class WriteTakes implements TakeListener {
     }
 
     /// Returns the takes of a write that has ended.
-    List<Take> takes() {
+    public List<Take> takes() {
         return takes;
     }
 
     // The commands.
 
     /// Whether a command that is a whole write can take elements, or cancel kept ones.
-    static boolean mayTake(Command command, CallRunner calls) {
+    public static boolean mayTake(Command command, CallRunner calls) {
         if (command instanceof Command.InDatabase it) return mayTake(it.command(), calls);
         if (!(command instanceof Command.AnyCall any)) return false;
         var role = calls.roleOf(any.storeCall());
         return role != QueueRole.NONE && !role.isAddition();
     }
 
-    void onRead(Read.Plain read) {
+    public void onRead(Read.Plain read) {
         begin(read instanceof Read.InDatabase(int other, var inner)
                 ? new RequestPart(other, inner)
                 : new RequestPart(0, read));
@@ -110,7 +111,7 @@ final class WriteTakes implements TakeListener {
     }
 
     /// @param isWholeWrite false for a step of a transaction or a script
-    Outcome perform(Command.Plain command, boolean isWholeWrite) {
+    public Outcome perform(Command.Plain command, boolean isWholeWrite) {
         var part = RequestPart.of(command);
         begin(part);
         if (isDeletion(part.request())) role = QueueRole.REMOVAL;
@@ -132,12 +133,12 @@ final class WriteTakes implements TakeListener {
     }
 
     /// See [PushedElements#cancelIn].
-    void cancelPushed(List<PopId> pops) {
+    public void cancelPushed(List<PopId> pops) {
         pushed.cancelIn(pops);
     }
 
     /// Called for a change that is no command.
-    void onOtherChange() {
+    public void onOtherChange() {
         hasOtherChange = true;
     }
 
@@ -185,7 +186,7 @@ final class WriteTakes implements TakeListener {
 
     /// Returns the mutation that deletes a key. A worker can take all jobs with `LRANGE` and `DEL`,
     /// which must not discard those that another worker has taken in the same way.
-    Mutation.Direct beforeDeletion(Location key) {
+    public Mutation.Direct beforeDeletion(Location key) {
         if (isSingle || !role.isRemoval()) return new Mutation.Delete(key);
         var queue = queues.get(key);
         if (queue == null || !queue.isRead) return deleteAsOtherChange(key);
@@ -258,7 +259,7 @@ final class WriteTakes implements TakeListener {
     /// @param id        null to keep none
     /// @param roomBytes for further mutations of this write
     /// @return an upper bound of the size of the elements that this has kept
-    int finish(@Nullable PopId id, List<Bytes> replies, long roomBytes) {
+    public int finish(@Nullable PopId id, List<Bytes> replies, long roomBytes) {
         if (queues.isEmpty()) return 0;
         queues.values().removeIf(queue -> queue.type == null);
         boolean isComplete = isSingle || hasRecord

@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.machine.redelivery;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -16,29 +16,29 @@ import org.bellwether.machine.tree.Work;
 
 /// Executes [PopRelease#RETURN_POPS]. Members go back as with `ZADD NX`, so the rules need not know
 /// how a sorted set is stored.
-final class PopReturn {
+public final class PopReturn {
     /// Each member can change other blocks of a large set, and a write must stay within its limits.
     /// A pop with more stays kept, and the next call continues with it.
     private static final int MEMBERS_MAX = 1024;
     /// A small member can share its blocks with large ones, so only the changed rows tell its cost.
     private static final long CHANGED_BYTES_MAX = 4 * 1024 * 1024;
 
-    private final CommandExecutor execution;
+    private final RunningWrite execution;
     private final List<Take> takes = new ArrayList<>();
     private final long changedBytesEnd;
     private int membersLeft = MEMBERS_MAX;
 
-    PopReturn(CommandExecutor execution) {
+    public PopReturn(RunningWrite execution) {
         this.execution = execution;
         this.changedBytesEnd = execution.keyspace().changedBytes() + CHANGED_BYTES_MAX;
     }
 
-    List<Take> takes() {
+    public List<Take> takes() {
         return takes;
     }
 
     /// @return the number of pops that have returned
-    long perform(List<PopId> ids, Work work) {
+    public long perform(List<PopId> ids, Work work) {
         int ended = 0;
         long returned = 0;
         for (; ended < ids.size(); ended++) {

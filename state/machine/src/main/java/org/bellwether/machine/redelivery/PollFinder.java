@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.machine.redelivery;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.bellwether.machine.scope.Poll;
 import org.bellwether.storage.Stamp;
 
 /// Finds the [Poll]s among the steps of one write.
-final class PollFinder {
+public final class PollFinder {
     private static final int POLLS_MAX = 256;
     /// Some libraries count the time from 1970 in their own time zone.
     private static final long CLOCK_TOLERANCE_SECONDS = 15 * 60 * 60;
@@ -28,20 +28,20 @@ final class PollFinder {
     private final long nowSeconds;
     private final CallTable calls;
 
-    PollFinder(Stamp now, CallTable calls) {
+    public PollFinder(Stamp now, CallTable calls) {
         this.calls = calls;
         this.nowSeconds = now.clockMillis() / 1000;
     }
 
-    List<Poll> polls() {
+    public List<Poll> polls() {
         return polls;
     }
 
-    void clear() {
+    public void clear() {
         polls.clear();
     }
 
-    void onStep(int database, StoreRequest step) {
+    public void onStep(int database, StoreRequest step) {
         if (step instanceof Command.InDatabase it) onStep(it.database(), it.command());
         if (step instanceof Read.InDatabase it) onStep(it.database(), it.read());
         if (step instanceof Command.DefinedCall it) onCall(database, it.storeCall());

@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.machine.redelivery;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
