@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
+import org.bellwether.api.NodeId;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.node.LocalCluster.RunningNode;
@@ -185,6 +187,30 @@ class RedeliveryScopeTest {
         assertKeys("rq:queue:a huey.redis.a airflow plain schedule"
                 + (all.equals("yes") ? " due" : ""));
         awaitEvent("1 job to 'airflow': a client of");
+    }
+
+    @Test
+    void afterAPlannedStop_aJobThatCeleryHasNotRecordedReturnsOnce() throws IOException {
+        replica.loop.execute(
+                () -> replica.node.redelivery().failures().stops(new NodeId(new UUID(1, 2))));
+        var pop = "LSET # 0 {\"body\":\"job\",\"delivery_tag\":\"tag-#\"}; BRPOP # 0";
+        take("here", pop).close();
+        admin.say("ZADD unacked_index 1 tag-here");
+        take("elsewhere", pop).close();
+        ports.connect(ports.cluster.leader())
+                .sayAll("MULTI; ZADD unacked_index 1 tag-elsewhere; EXEC");
+        take("dropped", pop).close();
+        try (var _ = take("slowly-dropped", pop)) {
+            admin.say("BLPOP none 4");
+        }
+        awaitDecisions();
+        assertKeys("dropped slowly-dropped unacked_index");
+
+        try (var consumer = ports.connect(replica)) {
+            consumer.say("BRPOP dropped 0");
+        }
+        awaitDecisions();
+        assertKeys("slowly-dropped unacked_index");
     }
 
     @Test

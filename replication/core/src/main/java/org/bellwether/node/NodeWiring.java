@@ -207,8 +207,7 @@ final class NodeWiring {
     PeerReceiver newReceiver(RaftDriver driver) {
         return new PeerReceiver(settings.self(), context, timer, driver, cluster, writes,
                 maintenance, terms, time, broadcast, waits, sender, assembler, heaps,
-                parts.state().machine(), queues, redelivery.failures(), redelivery.stops(),
-                redelivery.reports());
+                parts.state().machine(), queues, redelivery);
     }
 
     void countMemory(RaftDriver driver) {

@@ -9,9 +9,7 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.queues.QueueMonitor;
-import org.bellwether.node.redelivery.FailureWatch;
-import org.bellwether.node.redelivery.PlannedStops;
-import org.bellwether.node.redelivery.ReturnReports;
+import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
@@ -27,15 +25,14 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
         ClusterMonitor cluster, Writes writes, StateMaintenance maintenance, TermChanges terms,
         ClusterTime time, Broadcast broadcast, Waits waits, PeerSender sender,
         MessageAssembler assembler, MemberHeaps heaps, Machine machine,
-        QueueMonitor queues, FailureWatch failures,
-        PlannedStops stops, ReturnReports returns) implements Transport.Receiver {
+        QueueMonitor queues, Redelivery redelivery) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
             if (!isRoutine(message)) timer.wake();
             timer.catchUp();
             cluster.heard(from, message);
-            failures.heard(from);
+            redelivery.failures().heard(from);
             switch (message) {
                 case PeerMessage.Consensus(var about) -> driver.received(from, about);
                 case PeerMessage.Forward forward -> writes.received(from, forward);
@@ -70,10 +67,11 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 // The transport has handled it.
                 case PeerMessage.LinkRenewed _ -> {
                 }
-                case PeerMessage.PlannedStop stop -> stops.received(from, stop);
-                case PeerMessage.JobsReturned report -> returns.record(report);
-                case PeerMessage.Stopping _ -> failures.stops(from);
-                case PeerMessage.RequestDropped _ -> failures.noteFailure();
+                case PeerMessage.PlannedStop stop -> redelivery.stops().received(from, stop);
+                case PeerMessage.JobsReturned report -> redelivery.reports().record(report);
+                case PeerMessage.JobsRecorded jobs -> redelivery.records().received(jobs);
+                case PeerMessage.Stopping _ -> redelivery.failures().stops(from);
+                case PeerMessage.RequestDropped _ -> redelivery.failures().noteFailure();
                 case PeerMessage.Strained _ -> driver.strain().warnedBy(driver.raft(), from);
                 case PeerMessage.Heaps known -> heaps.received(driver.raft(), from, known);
                 case PeerMessage.Withdrawal withdrawal -> writes.received(from, withdrawal);
@@ -113,8 +111,8 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
             writes.linkReplaced(peer);
             driver.handle(new Event.Connected(peer));
             maintenance.connected(peer);
-            failures.connected(peer);
-            stops.connected(peer);
+            redelivery.failures().connected(peer);
+            redelivery.stops().connected(peer);
         });
     }
 
@@ -124,7 +122,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
             repliesLost(peer);
             assembler.linkClosed(peer);
             terms.disconnected(peer);
-            failures.disconnected(peer);
+            redelivery.failures().disconnected(peer);
             driver.handle(new Event.Disconnected(peer));
         });
     }

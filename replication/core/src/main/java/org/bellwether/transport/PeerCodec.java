@@ -74,6 +74,7 @@ public final class PeerCodec {
     static final int EXECUTION_TIMES = 68;
     static final int WITHDRAWAL = 69;
     static final int JOBS_RETURNED = 70;
+    static final int JOBS_RECORDED = 71;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -184,6 +185,11 @@ public final class PeerCodec {
                 finish(begin(64).u8(PONG).i64(tick).i32(vitals.votersReached())
                         .i32(vitals.roundTripTicks()).i32(vitals.fastestSyncMillis())
                         .i32(vitals.medianSyncMillis()), List.of());
+            case PeerMessage.JobsRecorded(var tags) -> {
+                var out = begin(16 + Long.BYTES * tags.size()).u8(JOBS_RECORDED).i32(tags.size());
+                tags.forEach(out::i64);
+                yield finish(out, List.of());
+            }
             case PeerMessage.JobsReturned(var node, var text) ->
                 finish(begin(256).u8(JOBS_RETURNED).node(node).text(text), List.of());
             case PeerMessage.CorruptionReport(var whose) ->
@@ -359,6 +365,8 @@ public final class PeerCodec {
                             ? List.of()
                             : in.list(CALLER_BYTES, "callers",
                                     () -> new PeerMessage.Forward.Caller(in.bool(), in.i64())));
+            case JOBS_RECORDED ->
+                new PeerMessage.JobsRecorded(in.list(Long.BYTES, "tags", in::i64));
             case JOBS_RETURNED -> new PeerMessage.JobsReturned(in.node(), in.text());
             case WITHDRAWAL ->
                 new PeerMessage.Withdrawal(in.i64(), in.list(Integer.BYTES, "indexes", in::i32));

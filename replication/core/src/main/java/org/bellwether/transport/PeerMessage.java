@@ -251,6 +251,9 @@ public sealed interface PeerMessage {
     /// @param node whose clients had popped the jobs
     record JobsReturned(NodeId node, String text) implements PeerMessage {}
 
+    /// Workers of Celery have recorded the jobs with these tags. Sent only from version 8.
+    record JobsRecorded(List<Long> tags) implements PeerMessage {}
+
     /// The sender is about to stop as planned. Sent only under version 6 of the rules.
     record Stopping() implements PeerMessage {}
 

@@ -117,6 +117,7 @@ final class RandomMessages {
         all.add(new PeerMessage.Withdrawal(random.nextLong(), List.of(random.nextInt(9))));
         all.add(new PeerMessage.JobsReturned(new NodeId(new UUID(1, random.nextLong())), "jobs"));
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
+        all.add(new PeerMessage.JobsRecorded(List.of(random.nextLong())));
         all.add(new PeerMessage.Stopping());
         all.add(new PeerMessage.LinkRenewed());
         all.add(new PeerMessage.PlannedStop(random.nextBoolean()));

@@ -49,13 +49,11 @@ public enum LibraryQueue {
             Map.entry(":reserved", ":notify"));
     /// Django Channels also acknowledges a message with a pop, so redelivery would repeat it.
     private static final Bytes CHANNELS_PREFIX = Bytes.utf8("asgi");
+    static final String CELERY_INDEX = "unacked_index";
     private static final String CELERY_PRIORITY = "\u0006\u0016";
-    private static final List<String> CELERY_KEY_PARTS = List.of("_kombu.binding.", "unacked_index",
+    private static final List<String> CELERY_KEY_PARTS = List.of("_kombu.binding.", CELERY_INDEX,
             "unacked_mutex", "celery-task-meta-", CELERY_PRIORITY);
-    private static final String CELERY_MESSAGE_START = "{\"body\":";
-    /// It is among the last fields of a message.
-    private static final String CELERY_MESSAGE_FIELD = "\"delivery_tag\":";
-    private static final int MESSAGE_END_BYTES = 256;
+
     private static final int KEY_BYTES_MAX = 512;
     private static final List<LibraryQueue> ALL = List.of(values());
 
@@ -106,28 +104,14 @@ public enum LibraryQueue {
         return null;
     }
 
-    /// Whether the reply to a pop has a message of Celery, whose queues can have any name.
-    public static boolean hasCeleryMessage(Bytes reply) {
-        boolean[] isFound = {false};
-        BulkStrings.forEach(reply.array(),
-                (from, length) -> isFound[0] |= isCeleryMessage(reply.array(), from, length));
-        return isFound[0];
-    }
-
-    private static boolean isCeleryMessage(byte[] bytes, int from, int length) {
-        int start = Math.min(length, CELERY_MESSAGE_START.length());
-        int end = Math.min(length, MESSAGE_END_BYTES);
-        return new String(bytes, from, start, ISO_8859_1).equals(CELERY_MESSAGE_START)
-                && new String(bytes, from + length - end, end, ISO_8859_1)
-                        .contains(CELERY_MESSAGE_FIELD);
-    }
-
     /// Returns the queue to which a producer seems to add this job, or null.
     public static @Nullable LibraryQueue ofPush(Bytes key, Bytes job) {
         var text = textOf(key);
         for (var queue : ALL)
             if (!queue.isSchedule() && queue.name.matches(text)) return queue;
-        return isCeleryMessage(job.array(), 0, job.length()) ? CELERY : null;
+        return CeleryMessages.tagOf(job.array(), 0, job.length()) == CeleryMessages.NO_TAG
+                ? null
+                : CELERY;
     }
 
     /// Whether a library's scheduler would poll this key.

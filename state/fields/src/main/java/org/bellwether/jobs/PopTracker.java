@@ -41,6 +41,9 @@ public interface PopTracker {
     /// job. The worker then drops that job, wherever it has popped it, so this counts as a failure.
     void onRequestDropped();
 
+    /// Reports that a worker of Celery records the job with this [tag][CeleryMessages].
+    void onJobRecorded(long tag);
+
     Figures figures();
 
     /// @param keptPops  in the whole cluster, like `keptBytes`
@@ -89,8 +92,8 @@ public interface PopTracker {
         /// Whether its confirmation is committed, or it is given up.
         boolean hasEnded();
 
-        /// Corrects the risk, if only the reply shows the library.
-        void setRisk(Risk risk);
+        /// Reports that the reply has a job of Celery, with this [tag][CeleryMessages].
+        void onCeleryJob(long tag);
 
         /// Returns the call to give to the store in place of the client's.
         StoreCall keeping(StoreCall pop);

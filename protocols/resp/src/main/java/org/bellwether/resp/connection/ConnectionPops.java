@@ -17,6 +17,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.frontend.Capability;
+import org.bellwether.jobs.CeleryMessages;
 import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.PopTracker;
@@ -25,6 +26,7 @@ import org.bellwether.jobs.PopTracker.Risk;
 import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +85,14 @@ final class ConnectionPops {
         if (scriptRecipient != null && request.hasEffectsInReply()
                 && (overlaps || isPoppingScript(request)))
             scriptRecipient.onNextPop(overlaps);
+        if (request.name().equals("zadd") && connection.session().auth().isAuthenticated())
+            reportRecord(request.arguments());
+    }
+
+    private void reportRecord(Arguments zadd) {
+        var redelivery = server.node().redelivery();
+        long tag = CeleryMessages.tagOfRecord(zadd.bytes(1), zadd.bytes(zadd.count() - 1));
+        if (redelivery != null && tag != CeleryMessages.NO_TAG) redelivery.onJobRecorded(tag);
     }
 
     private static boolean isPop(RespRequest request) {
@@ -227,8 +237,9 @@ final class ConnectionPops {
         }
         written.add(delivery);
         if (request.outcome() instanceof Outcome.Applied(Result.Output(var reply), var _)) {
-            if (isPop(request) && LibraryQueue.hasCeleryMessage(reply))
-                delivery.setRisk(Risk.DROPS_JOBS);
+            long tag = isPop(request) ? CeleryMessages.tagInReply(reply) : CeleryMessages.NO_TAG;
+            if (tag != CeleryMessages.NO_TAG)
+                delivery.onCeleryJob(tag);
             else if (mayTakeTokens && server.has(Capability.PUSH_BACK))
                 hold(request, delivery, reply);
         }

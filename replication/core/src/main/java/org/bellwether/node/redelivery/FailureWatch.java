@@ -22,6 +22,8 @@ public final class FailureWatch {
     private static final long AFTERMATH_NANOS = Duration.ofSeconds(4).toNanos();
     /// Those checks take much longer if they must time out.
     private static final long SILENT_AFTERMATH_NANOS = Duration.ofSeconds(26).toNanos();
+    /// A client may notice only this much later that a stop has closed one of its connections.
+    private static final long STOP_AFTERMATH_NANOS = Duration.ofSeconds(60).toNanos();
     /// No node reaches this tick, so the answer is not measured as a round trip.
     private static final PeerMessage PROBE = new PeerMessage.Ping(Long.MAX_VALUE);
 
@@ -38,6 +40,8 @@ public final class FailureWatch {
     private long nowNanos;
     private long readNanos;
     private long calmFromNanos;
+    /// The start of this process counts as a stop.
+    private long stopCalmFromNanos = STOP_AFTERMATH_NANOS;
     private long ownFailureStartNanos;
     private long ownCalmFromNanos;
     /// When this node was last ready; 0 while it catches up after its start.
@@ -56,6 +60,11 @@ public final class FailureWatch {
     /// Whether there was a failure after this time, or shortly before.
     boolean hasFailureAround(long nanos) {
         return nanos < calmFromNanos;
+    }
+
+    /// Whether a node has stopped as planned after this time, or shortly before.
+    boolean hasStopAround(long nanos) {
+        return nanos < stopCalmFromNanos;
     }
 
     /// Whether a failure up to this time would be known by now: each member has been heard since,
@@ -166,6 +175,7 @@ public final class FailureWatch {
 
     /// A peer has announced that it stops.
     public void stops(NodeId peer) {
+        stopCalmFromNanos = nowNanos + STOP_AFTERMATH_NANOS;
         gone.add(peer);
         heardNanos.remove(peer);
     }

@@ -6,6 +6,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.CeleryMessages;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.jobs.QueueRole;
@@ -24,6 +25,7 @@ public final class PopDelivery implements TrackedPop {
     private State state = State.RUNNING;
     /// By [FailureWatch#nowNanos].
     long sentNanos;
+    private long tag = CeleryMessages.NO_TAG;
     private int bytes;
     private boolean mayHaveMembers = true;
 
@@ -64,12 +66,16 @@ public final class PopDelivery implements TrackedPop {
     void moveTo(State next) {
         if (!next.mayFollow(state))
             throw new IllegalStateException("a pop cannot go from " + state + " to " + next);
+        if (tag != CeleryMessages.NO_TAG && (next == State.CONFIRMING || next == State.GIVEN_UP))
+            owner.records().forget(tag, this, next == State.GIVEN_UP && state != State.RUNNING);
         state = next;
     }
 
     @Override
-    public void setRisk(PopTracker.Risk risk) {
-        this.risk = risk;
+    public void onCeleryJob(long ofJob) {
+        risk = PopTracker.Risk.DROPS_JOBS;
+        tag = ofJob;
+        owner.records().await(tag, this);
     }
 
     @Override
@@ -80,12 +86,19 @@ public final class PopDelivery implements TrackedPop {
     /// Whether a failure can have cost the client its job although the reply was sent: that of this
     /// node for any client, and that of any node for a client that needs further requests.
     boolean isAtRisk() {
+        if (isUnrecordedAfterStop()) return true;
         if (!owner.failures().hasFailureAround(sentNanos)) return false;
         return recipient.mayBeCutAround(sentNanos) || switch (risk) {
             case NONE -> false;
             case DROPS_JOBS -> true;
             case IF_SCHEDULER -> !owner.machine().isPopOfLists(id);
         };
+    }
+
+    /// See [JobRecords]. A node that stops decides too early to miss a record.
+    private boolean isUnrecordedAfterStop() {
+        return owner.records().isMissing(tag, this) && owner.failures().hasStopAround(sentNanos)
+                && owner.failures().nowNanos() - sentNanos >= Redelivery.CONFIRM_NANOS;
     }
 
     @Override

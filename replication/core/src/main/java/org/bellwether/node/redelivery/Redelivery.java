@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// [package's description][org.bellwether.node.redelivery] has the argument.
 public final class Redelivery implements PopTracker {
     private static final Logger log = LoggerFactory.getLogger(Redelivery.class);
-    private static final long CONFIRM_NANOS = Duration.ofSeconds(3).toNanos();
+    static final long CONFIRM_NANOS = Duration.ofSeconds(3).toNanos();
     /// Before the quorum ends, a worker has this long to record its last job.
     private static final long LAST_CONFIRM_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long DOUBT_NANOS = Duration.ofSeconds(30).toNanos();
@@ -52,6 +52,7 @@ public final class Redelivery implements PopTracker {
     private final PlannedStops stops;
     private final OrphanSweep sweep;
     private final ReturnReports reports;
+    private final JobRecords records;
     /// The latest pops that were given up after their replies were sent.
     private final SequencedSet<PopId> closedAtRisk = new LinkedHashSet<>();
     /// The pops that must not return: from their start until their confirmation is committed.
@@ -83,6 +84,7 @@ public final class Redelivery implements PopTracker {
         this.failures = new FailureWatch(parts.platform().loop(), parts.context());
         this.stops = new PlannedStops(parts, failures);
         this.reports = new ReturnReports(parts);
+        this.records = new JobRecords(parts, this::onRecorded);
         this.sweep = new OrphanSweep(parts, reports, this::whyOwnPopReturns);
     }
 
@@ -144,6 +146,17 @@ public final class Redelivery implements PopTracker {
     public void onRequestDropped() {
         failures.noteFailure();
         parts.tellPeers(RulesVersion.V6, new PeerMessage.RequestDropped());
+    }
+
+    @Override
+    public void onJobRecorded(long tag) {
+        if (queues.isOff()) return;
+        records.add(tag);
+        if (isStopping) records.send();
+    }
+
+    private void onRecorded(PopDelivery pop) {
+        if (pop.state() == State.IN_DOUBT && !pop.isAtRisk()) confirm(pop);
     }
 
     @Override
@@ -239,6 +252,10 @@ public final class Redelivery implements PopTracker {
         return reports;
     }
 
+    public JobRecords records() {
+        return records;
+    }
+
     public FailureWatch failures() {
         return failures;
     }
@@ -293,6 +310,7 @@ public final class Redelivery implements PopTracker {
 
     public void onHeartbeat() {
         reports.publishIfDue();
+        records.send();
         if (queues.isOff() && known.isEmpty()) {
             failures.forgetMembers();
         } else {
@@ -346,6 +364,7 @@ public final class Redelivery implements PopTracker {
     public void stop() {
         isStopping = true;
         reports.publish();
+        records.send();
         parts.tellPeers(RulesVersion.V6, new PeerMessage.Stopping());
     }
 

@@ -5,7 +5,7 @@ enum ReturnCause {
     /// The client left before its reply, or the pop's outcome was unknown.
     REPLY_NOT_SENT("%s could not send the reply"),
     /// See [PopDelivery#isAtRisk].
-    CLOSED_AFTER_FAILURE("a client of %s disconnected just after a node failure"),
+    CLOSED_AFTER_FAILURE("a client of %s disconnected just after a node failed or stopped"),
     /// An earlier process of the node has made the pop.
     RESTART("%s restarted before it confirmed the delivery"),
     /// The leader has decided.

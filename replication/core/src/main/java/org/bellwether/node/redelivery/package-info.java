@@ -5,7 +5,7 @@
 /// |---|---|---|
 /// | Decide whether a pop is covered | `RedeliveryScope`, `LibraryQueue` | `fields` |
 /// | Give it an ID, and report its reply | `ConnectionPops` | `resp` |
-/// | Keep its elements | `WriteTakes`, `KeptPops` | `machine` |
+/// | Keep its elements | `machine.redelivery` | `machine` |
 /// | Confirm it, or give it up | [Redelivery], [PopDelivery] | this package |
 /// | Return it, and say so | [OrphanSweep], [ReturnReports] | this package |
 ///
@@ -15,6 +15,7 @@
 ///    or is kept, unless it was confirmed.
 /// 2. **Only the client's node confirms,** and only after the socket has taken the reply. It needs
 ///    a sign that the client has the job: its next pop, or some seconds without a failure.
+///    After a planned stop, Celery must also [have recorded it][JobRecords].
 /// 3. **Every other kept pop returns.** A node holds its open pops only in memory, and returns each
 ///    stored pop of its ID that it does not hold. So to give a pop up, it forgets it, as a crash
 ///    does. The leader returns the pops of nodes that cannot do that.
