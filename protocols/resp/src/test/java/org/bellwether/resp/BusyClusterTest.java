@@ -197,6 +197,16 @@ class BusyClusterTest {
     }
 
     @Test
+    void theLogHasARefusalWhoseReplyIsLost() throws IOException {
+        admin.sayAll("SET big " + "v".repeat(30_000) + "; SET a 1; CONFIG SET maxmemory 1");
+        assertError("OOM", admin.say("RPUSH probe v"));
+        replica.transport.dropsReceived = PeerMessage.ForwardReply.class::isInstance;
+        var replies = ports.connect(replica).lines("SET b 1; DEL a").read(2);
+        assertError("OOM", replies.getFirst());
+        assertEquals(1L, replies.getLast());
+    }
+
+    @Test
     void aPopThatHasWaitedTakesNothingIfItsClientHasGone() throws IOException {
         admin.say("RPUSH jobs 1");
         var script = occupyLeader();

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -92,6 +93,17 @@ final class ReceiptWriter {
             ofNode.receipts.addLast(receipt);
             ofNode.bytes += bytes;
         }
+    }
+
+    /// Keeps a refusal that is sent at once. If it is lost, the later writes of its pipeline would
+    /// otherwise seem to have passed a write that has failed because of the cluster.
+    void keepRefusal(PendingWrite write, Outcome outcome) {
+        if (!(outcome instanceof Outcome.Refused) || write.ack == Ack.LEADER
+                || write.command.isSequence)
+            return;
+        var refused = new ExecutedWrites();
+        refused.add(write, outcome, bytesOf(write, outcome, true));
+        keep(refused);
     }
 
     /// Drops the kept outcomes for which the sender of this message does not wait.

@@ -262,6 +262,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         var noSpace = space.refusal(entry, write, hasRoom,
                 executed.receiptBytes() + receiptBytes);
         if (noSpace != null) {
+            if (executed.isEmpty()) receipts.keepRefusal(write, noSpace);
             write.answer(noSpace);
             return false;
         }
@@ -422,6 +423,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     private void stop(OffLoopWrite slow, Outcome outcome) {
         if (state instanceof Running) reportTime(slow);
         becomeIdle();
+        receipts.keepRefusal(slow.write, outcome);
         // The outcome reveals no uncommitted data, so it need not wait for a commit.
         slow.write.answer(outcome);
         context.scheduleTurn();
