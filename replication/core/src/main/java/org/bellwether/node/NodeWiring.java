@@ -157,7 +157,7 @@ final class NodeWiring {
                 cycles::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
-                context, maintenance::scan, maintenance::readLong,
+                context, maintenance::scan, maintenance::readLong, maintenance::waitingReads,
                 new Watches(local.machine(), loop, context,
                         new Watches.Host(cycles::store, node::whyNotReady,
                                 limits.pendingReadsMax())));

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// before the ticket was issued. So the node regularly issues a ticket without reads. Its *staleness* is the
 /// time since the newest released ticket was issued, by its own clock.
 final class LinearizableReads {
-    private final Limits limits;
+
     private List<PendingRead> currentTurn = new ArrayList<>();
     private final Deque<Batch> batches = new ArrayDeque<>();
     private int size;
@@ -35,21 +34,11 @@ final class LinearizableReads {
         }
     }
 
-    LinearizableReads(Limits limits) {
-        this.limits = limits;
-    }
-
     int size() {
         return size;
     }
 
-    /// @param confirmed number of confirmed reads that wait elsewhere; the limit includes them
-    void add(PendingRead read, int confirmed) {
-        if (size + confirmed >= limits.pendingReadsMax() && !read.isPatient()) {
-            read.answer(new Outcome.Overloaded(Outcome.Busy.FULL,
-                    size + confirmed + " reads are waiting"));
-            return;
-        }
+    void add(PendingRead read) {
         currentTurn.add(read);
         size++;
     }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
@@ -39,7 +38,7 @@ final class ReadAhead {
 
     private final Machine machine;
     private final RowStorage storage;
-    private final Limits limits;
+
     private final Loop loop;
     private final NodeContext context;
     private final Consumer<PendingRead> answer;
@@ -59,11 +58,11 @@ final class ReadAhead {
     }
 
     /// @param answer answers a read before any later one of its connection
-    ReadAhead(LocalState state, Loop loop, Limits limits, NodeContext context,
+    ReadAhead(LocalState state, Loop loop, NodeContext context,
             Consumer<PendingRead> answer) {
         this.machine = state.machine();
         this.storage = state.storage();
-        this.limits = limits;
+
         this.loop = loop;
         this.context = context;
         this.answer = answer;
@@ -91,11 +90,7 @@ final class ReadAhead {
     }
 
     private void add(PendingRead read, Read.Plain plain, boolean fetches) {
-        if (size >= limits.pendingReadsMax() && !read.isPatient()) {
-            read.answer(new Outcome.Overloaded(Busy.FULL,
-                    size + " reads wait for the storage engine's disk"));
-            return;
-        }
+
         var caller = read.readCaller();
         var connection = caller == null ? null : caller.connection();
         var key = connection == null ? read : connection;

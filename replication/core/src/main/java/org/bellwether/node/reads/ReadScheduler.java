@@ -48,7 +48,7 @@ final class ReadScheduler {
     private static final Duration MEMORY_RETRY = Duration.ofMillis(10);
 
     private final RowStorage storage;
-    private final Limits limits;
+
     private final Loop loop;
     private final Machine machine;
     private final ReadAhead readAhead;
@@ -79,7 +79,7 @@ final class ReadScheduler {
         this.deadlines = new Deadlines(loop, limits);
         this.slicing = slicing;
         this.storage = state.storage();
-        this.limits = limits;
+
         this.loop = loop;
         this.machine = state.machine();
         this.readAhead = readAhead;
@@ -159,8 +159,6 @@ final class ReadScheduler {
     void add(PendingRead read) {
         if (size == 0 && mayAnswer(read)) {
             answer(read);
-        } else if (size >= limits.pendingReadsMax() && !read.isPatient()) {
-            read.answer(new Outcome.Overloaded(Busy.FULL, size + " reads wait for their turn"));
         } else {
             if (waiting.isEmpty()) waiting.add(new ArrayList<>());
             waiting.getLast().add(read);

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.machine.Machine;
@@ -47,16 +49,21 @@ public final class Reads {
     private final ReadAhead readAhead;
     private final ReadScheduler scheduler;
     private final Watches watches;
+    private final IntSupplier backgroundReads;
+    private final int waitingReadsMax;
     /// The last such read of each connection; it may be answered.
     private final LinkedHashMap<Object, ReadWithoutLease> withoutLease = new LinkedHashMap<>();
 
     /// @param scan     reads a page of keys
     /// @param readLong answers a read in the background
+    /// @param backgroundReads counts the waiting reads of both kinds
     public Reads(NodeSettings settings, Loop loop, LocalState state, Lease lease, Slicing slicing,
             NodeContext context, BiConsumer<Read, PendingRead> scan,
-            BiConsumer<Read, PendingRead> readLong, Watches watches) {
+            BiConsumer<Read, PendingRead> readLong, IntSupplier backgroundReads, Watches watches) {
+        this.backgroundReads = backgroundReads;
         this.watches = watches;
         var limits = settings.limits();
+        this.waitingReadsMax = limits.pendingReadsMax();
         this.deadlines = new Deadlines(loop, limits);
         this.electionTimeout = settings.cluster().electionTimeout();
         this.machine = state.machine();
@@ -65,11 +72,11 @@ public final class Reads {
         this.context = context;
         this.lease = lease;
         this.leaseNanos = settings.cluster().lease().toNanos();
-        this.linearizable = new LinearizableReads(limits);
-        this.readAhead = new ReadAhead(state, loop, limits, context, this::answerFirst);
+        this.linearizable = new LinearizableReads();
+        this.readAhead = new ReadAhead(state, loop, context, this::answerFirst);
         this.scheduler = new ReadScheduler(state, loop, limits, slicing, readAhead, context,
                 new ReadScheduler.Background(scan, readLong, watches::add));
-        this.afterWrite = new ReadsAfterWrite(limits, storage, scheduler::add);
+        this.afterWrite = new ReadsAfterWrite(storage, scheduler::add);
     }
 
     private void answerFirst(PendingRead read) {
@@ -96,6 +103,7 @@ public final class Reads {
     /// clock costs 3 % of a pipelined read.
     public void add(Read read, Consistency consistency, Duration timeout,
             Consumer<? super Outcome> reply) {
+        if (!admit(consistency, reply)) return;
         switch (consistency) {
             case Consistency.Linearizable _ ->
                 confirmThenAnswer(new PendingRead(read, deadlines.nanosAfter(timeout), reply));
@@ -120,6 +128,20 @@ public final class Reads {
         }
     }
 
+    /// Refuses a read if too many are waiting. No later queue refuses one (ADR 4). A local read
+    /// waits for no other node, so the reads that do cannot keep it out.
+    private boolean admit(Consistency consistency, Consumer<? super Outcome> reply) {
+        int waiting = backgroundReads.getAsInt() + readAhead.size() + scheduler.size()
+                + switch (consistency) {
+                    case Consistency.Linearizable _, Consistency.Lease _ -> linearizable.size();
+                    case Consistency.AfterWrite _ -> afterWrite.size();
+                    case Consistency.Local _ -> 0;
+                };
+        if (waiting < waitingReadsMax || PatientCaller.patienceOf(reply) > 0) return true;
+        reply.accept(new Outcome.Overloaded(Busy.FULL, waiting + " reads are waiting"));
+        return false;
+    }
+
     private void answer(Read read, Duration timeout, Consumer<? super Outcome> reply) {
         if (!(read instanceof Read.Plain plain && scheduler.answeredAtOnce(plain, timeout, reply)))
             scheduler.add(new PendingRead(read, deadlines.nanosAfter(timeout), reply));
@@ -130,7 +152,7 @@ public final class Reads {
     }
 
     private void confirmThenAnswer(PendingRead read) {
-        linearizable.add(read, scheduler.size());
+        linearizable.add(read);
         context.scheduleTurn();
     }
 

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -19,7 +18,7 @@ import org.bellwether.storage.RowStorage;
 
 /// Reads of this node's own state that wait until it has applied a certain write.
 final class ReadsAfterWrite {
-    private final Limits limits;
+
     private final RowStorage storage;
     private final Consumer<PendingRead> answer;
     private final Set<Waiting> waiting = new LinkedHashSet<>();
@@ -35,8 +34,8 @@ final class ReadsAfterWrite {
     }
 
     /// @param answer answers a read from the current state
-    ReadsAfterWrite(Limits limits, RowStorage storage, Consumer<PendingRead> answer) {
-        this.limits = limits;
+    ReadsAfterWrite(RowStorage storage, Consumer<PendingRead> answer) {
+
         this.storage = storage;
         this.answer = answer;
     }
@@ -48,13 +47,7 @@ final class ReadsAfterWrite {
     void add(Raft raft, Read read, Consistency.AfterWrite consistency, long deadlineNanos,
             Consumer<? super Outcome> reply) {
         var call = new Waiting(read, consistency, deadlineNanos, reply);
-        if (answerIfDecided(raft, call)) return;
-        if (waiting.size() >= limits.pendingReadsMax() && !call.isPatient()) {
-            call.answer(new Outcome.Overloaded(Outcome.Busy.FULL,
-                    waiting.size() + " reads wait for writes that this node has not applied"));
-        } else {
-            waiting.add(call);
-        }
+        if (!answerIfDecided(raft, call)) waiting.add(call);
     }
 
     void entriesApplied(Raft raft) {

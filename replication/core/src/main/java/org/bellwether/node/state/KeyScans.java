@@ -32,7 +32,7 @@ final class KeyScans {
     private static final long AGE_NANOS = Duration.ofSeconds(60).toNanos();
     /// Each may hold a view, and other work for the background thread waits behind them.
     private static final int READING_MAX = 8;
-    private static final int WAITING_MAX = 4_096;
+
     private static final int PAGE_ENDS_MAX = 1_024;
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.NOT_READY,
             "this node has not read the keys in time");
@@ -76,6 +76,10 @@ final class KeyScans {
         this.loop = loop;
     }
 
+    int size() {
+        return queued.size();
+    }
+
     void read(Read.Scan scan, PendingRead read) {
         read(scan.after(), view -> view.page(scan), read);
     }
@@ -85,10 +89,7 @@ final class KeyScans {
     }
 
     private void read(@Nullable Bytes after, Function<KeyView, Result> pages, PendingRead read) {
-        if (queued.size() >= WAITING_MAX && !read.isPatient()) {
-            read.answer(new Outcome.Overloaded(Busy.FULL, queued.size() + " scans are waiting"));
-            return;
-        }
+
         waiting.add(read);
         queued.addLast(new QueuedScan(after, pages, read));
         startQueued();

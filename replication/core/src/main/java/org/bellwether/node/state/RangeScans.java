@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// A read holds no view while it waits. All that arrive during one round share the view of the next,
 /// which is at least as fresh as they need. So writes between the reads cost no further views.
 final class RangeScans {
-    private static final int WAITING_MAX = 4_096;
+
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Outcome.Busy.FULL,
             "this node has not read the range in time");
 
@@ -47,13 +47,13 @@ final class RangeScans {
         this.indexer = indexer;
     }
 
+    int size() {
+        return arrived.size() + round.size();
+    }
+
     /// @param caller of a [RangeRead]
     void add(PendingRead caller) {
-        if (arrived.size() + round.size() >= WAITING_MAX) {
-            caller.answer(
-                    new Outcome.Overloaded(Outcome.Busy.FULL, WAITING_MAX + " ranges are waiting"));
-            return;
-        }
+
         arrived.add(caller);
         if (view == null) beginRound();
     }

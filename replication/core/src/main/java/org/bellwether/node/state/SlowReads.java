@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// a view of the moment at which it was due, so it is as atomic and as fresh as any other read.
 final class SlowReads {
     private static final int VIEWS_MAX = 64;
-    private static final int WAITING_MAX = 4_096;
+
     /// A small node gives a read less time. The [Machine] limits the memory that the read holds.
     private static final int HEAP_BYTES_PER_STEP = 24;
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
@@ -69,13 +69,14 @@ final class SlowReads {
         this.replyBytesMax = budget.replyBytes();
     }
 
+    int size() {
+        return waiting;
+    }
+
     void add(Read read, PendingRead caller) {
         var last = views.peekLast();
         boolean needsView = last == null || !last.view.metadata().equals(storage.metadata());
-        if (waiting >= WAITING_MAX && !caller.isPatient()) {
-            caller.answer(new Outcome.Overloaded(Busy.FULL, waiting + " long reads are waiting"));
-            return;
-        }
+
         var added = new Waiting(read, caller, context.memory().newReservation());
         if (needsView && views.size() > VIEWS_MAX) {
             caller.onViewTaken = () -> {};

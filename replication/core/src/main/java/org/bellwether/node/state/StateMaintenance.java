@@ -247,6 +247,11 @@ public final class StateMaintenance {
             slowReads.add(read, caller);
     }
 
+    /// Returns the number of scans and long reads that wait for the background thread.
+    public int waitingReads() {
+        return scans.size() + rangeScans.size() + slowReads.size();
+    }
+
     /// Starts a slow read that has waited for memory.
     public void resumeSlowReads() {
         slowReads.startNext();

@@ -19,6 +19,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.node.LocalCluster;
@@ -231,6 +232,28 @@ class ReadSchedulerTest {
         burst.await();
         assertInstanceOf(Outcome.Overloaded.class, burst.outcomes.getLast());
         assertEquals(node.storage.readFailure, node.halted.join());
+    }
+
+    @Test
+    void beyondTheLimit_onlyAPatientCallerIsAdmitted() throws Exception {
+        var get = new Read.Get(KEY);
+        var timeout = Duration.ofMinutes(1);
+        var refused = new CompletableFuture<Outcome>();
+        var admitted = new CompletableFuture<Outcome>();
+        var local = new CompletableFuture<Outcome>();
+        node.loop.execute(() -> {
+            var store = node.node.store();
+            for (int i = 0; i < Limits.DEFAULT.pendingReadsMax(); i++)
+                store.awaitCaughtUp(Consistency.LINEARIZABLE, timeout, _ -> {});
+            store.read(get, Consistency.LINEARIZABLE, timeout, refused::complete);
+            store.read(get, Consistency.LINEARIZABLE, timeout,
+                    PatientCaller.of(timeout.toNanos(), admitted::complete));
+            store.read(get, Consistency.LOCAL, timeout, local::complete);
+        });
+        assertEquals(new Outcome.Overloaded(Outcome.Busy.FULL, "65536 reads are waiting"),
+                refused.get());
+        assertInstanceOf(Outcome.Applied.class, admitted.get());
+        assertInstanceOf(Outcome.Applied.class, local.get());
     }
 
     /// Four reads per turn need more turns than fit between two heartbeats.
