@@ -63,8 +63,8 @@ final class FailedLogins {
         return until == null || until - nanoTime.getAsLong() <= nanosMax;
     }
 
-    void addForAddress(InetAddress from) {
-        add(Source.of(from, ""), ADDRESS_INTERVAL_NANOS);
+    void addForAddress(InetAddress from, int failures) {
+        add(Source.of(from, ""), Math.min(failures, FOR_ADDRESS) * ADDRESS_INTERVAL_NANOS);
     }
 
     void addForName(InetAddress from, String name) {

@@ -45,6 +45,9 @@ final class HashingQueue implements AutoCloseable {
         return true;
     }
 
+    /// Returns the number of tasks from one turn of this source to its next; 1 if it has none left.
+    int roundOf(Object source) { return waiting.containsKey(source) ? waiting.size() : 1; }
+
     private void startNext() {
         isRunning = true;
         while (size > 0 && !thread.isShutdown()) {

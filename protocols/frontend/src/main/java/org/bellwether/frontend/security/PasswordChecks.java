@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -73,33 +72,35 @@ final class PasswordChecks implements AutoCloseable {
             together.add(done);
             return;
         }
-        running.put(memo, new ArrayList<>(List.of(done)));
+        var callers = new ArrayList<>(List.of(done));
+        running.put(memo, callers);
+        Consumer<Result> answer = result -> {
+            running.remove(memo, callers);
+            callers.forEach(caller -> caller.accept(result));
+        };
         var digest = PasswordHash.digest(password);
         var hashes = user == null ? List.<PasswordHash>of() : user.passwords();
         // The users may change during the check.
         var wrongNow = wrong;
         var task = new HashingQueue.Task(() -> {
             boolean isAllowed = failures.allowsAddress(from);
-            if (!isAllowed) answer(memo, Result.BUSY);
+            if (!isAllowed) answer.accept(Result.BUSY);
             return isAllowed;
         }, () -> {
             var found = match(hashes, digest);
             return () -> {
                 if (found == null) {
-                    failures.addForAddress(from);
+                    // Guessers that take turns would otherwise fail too slowly to reach the limit.
+                    failures.addForAddress(from, queue.roundOf(FailedLogins.networkOf(from)));
                     if (wrongNow.size() == WRONG_MAX) wrongNow.clear();
                     wrongNow.add(memo);
                 } else {
                     known.put(memo, found);
                 }
-                answer(memo, found == null ? Result.WRONG : Result.RIGHT);
+                answer.accept(found == null ? Result.WRONG : Result.RIGHT);
             };
         });
-        if (!queue.add(FailedLogins.networkOf(from), task)) answer(memo, Result.BUSY);
-    }
-
-    private void answer(Bytes memo, Result result) {
-        Objects.requireNonNull(running.remove(memo)).forEach(caller -> caller.accept(result));
+        if (!queue.add(FailedLogins.networkOf(from), task)) answer.accept(Result.BUSY);
     }
 
     /// Runs slow work on the thread of the checks.
@@ -136,6 +137,8 @@ final class PasswordChecks implements AutoCloseable {
 
     /// Called when the users have changed. Forgets the passwords that are not stored any more, and the wrong ones.
     void retain(List<User> users) {
+        // A later login must not join a check against the old passwords.
+        running.clear();
         wrong = new HashSet<>();
         var stored = users.stream().flatMap(user -> user.passwords().stream())
                 .collect(Collectors.toSet());

@@ -42,7 +42,7 @@ class LoginLimitsTest {
         assertFalse(failures.allowsName(HERE, "admin"));
         assertTrue(failures.allowsName(HERE, "app") && failures.allowsName(THERE, "admin"));
         for (int i = 0; i < FailedLogins.FOR_ADDRESS; i++)
-            failures.addForAddress(HERE);
+            failures.addForAddress(HERE, 1);
         assertFalse(failures.allowsAddress(HERE));
         assertTrue(failures.allowsAddress(THERE));
         nanos += Duration.ofMinutes(2).toNanos();
