@@ -193,13 +193,16 @@ class RedeliveryScopeTest {
     void afterAPlannedStop_aJobThatCeleryHasNotRecordedReturnsOnce() throws IOException {
         replica.loop.execute(
                 () -> replica.node.redelivery().failures().stops(new NodeId(new UUID(1, 2))));
-        var pop = "LSET # 0 {\"body\":\"job\",\"delivery_tag\":\"tag-#\"}; BRPOP # 0";
+        var pop = "LSET # 0 {\"body\":\"job\",\"task\":1,\"delivery_tag\":\"tag-#\"};"
+                + " BRPOP # 0";
         take("here", pop).close();
-        admin.say("ZADD unacked_index 1 tag-here");
+        admin.connection().sayAll("MULTI; ZADD unacked_index 1 tag-here; EXEC");
+        take("pidbox", pop.replace("task", "ticket")).close();
         take("elsewhere", pop).close();
         ports.connect(ports.cluster.leader())
                 .sayAll("MULTI; ZADD unacked_index 1 tag-elsewhere; EXEC");
         take("dropped", pop).close();
+        ports.connect(replica).sayAll("MULTI; ZADD unacked_index 1 tag-dropped");
         try (var _ = take("slowly-dropped", pop)) {
             admin.say("BLPOP none 4");
         }

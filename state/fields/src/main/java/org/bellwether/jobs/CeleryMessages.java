@@ -15,6 +15,7 @@ public final class CeleryMessages {
     /// It is among the last fields of a message.
     private static final Pattern TAG = Pattern.compile("\"delivery_tag\": ?\"?([^\",}]*)");
     private static final int END_BYTES = 256;
+    private static final int HEADERS_BYTES_MAX = 16 * 1024;
     private static final long HASH_FACTOR = 1_099_511_628_211L;
 
     private CeleryMessages() {}
@@ -25,6 +26,14 @@ public final class CeleryMessages {
         BulkStrings.forEach(reply.array(),
                 (from, length) -> tag[0] = tagOf(reply.array(), from, length));
         return tag[0];
+    }
+
+    /// Whether the message in this reply is a task. Results and the replies to `celery inspect` are
+    /// consumed without a record.
+    public static boolean isTask(Bytes reply) {
+        int end = Math.min(reply.length(), HEADERS_BYTES_MAX);
+        return new String(reply.array(), reply.length() - end, end, ISO_8859_1)
+                .contains("\"task\":");
     }
 
     /// Returns the tag that a worker records if it adds this member to this sorted set.

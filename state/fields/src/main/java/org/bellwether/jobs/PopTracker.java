@@ -41,7 +41,7 @@ public interface PopTracker {
     /// job. The worker then drops that job, wherever it has popped it, so this counts as a failure.
     void onRequestDropped();
 
-    /// Reports that a worker of Celery records the job with this [tag][CeleryMessages].
+    /// Reports that a worker of Celery has recorded the job with this [tag][CeleryMessages].
     void onJobRecorded(long tag);
 
     Figures figures();
@@ -92,8 +92,10 @@ public interface PopTracker {
         /// Whether its confirmation is committed, or it is given up.
         boolean hasEnded();
 
-        /// Reports that the reply has a job of Celery, with this [tag][CeleryMessages].
-        void onCeleryJob(long tag);
+        /// Reports that the reply has a message of Celery.
+        ///
+        /// @param tag that its worker will record, or [CeleryMessages#NO_TAG]
+        void onCeleryMessage(long tag);
 
         /// Returns the call to give to the store in place of the client's.
         StoreCall keeping(StoreCall pop);

@@ -26,7 +26,6 @@ import org.bellwether.jobs.PopTracker.Risk;
 import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +55,8 @@ final class ConnectionPops {
     private @Nullable PoppingClient scriptRecipient;
     /// The [#identityOf] the last script that has popped; 0 before.
     private int poppingScript;
+    /// The job that a worker of Celery records in its present transaction.
+    private long recordedTag = CeleryMessages.NO_TAG;
     private boolean isClientGone;
     private boolean hasDroppedRequest;
     private boolean checksLimit;
@@ -85,14 +86,17 @@ final class ConnectionPops {
         if (scriptRecipient != null && request.hasEffectsInReply()
                 && (overlaps || isPoppingScript(request)))
             scriptRecipient.onNextPop(overlaps);
-        if (request.name().equals("zadd") && connection.session().auth().isAuthenticated())
-            reportRecord(request.arguments());
+        if (request.name().equals("zadd")) {
+            var zadd = request.arguments();
+            recordedTag = CeleryMessages.tagOfRecord(zadd.bytes(1), zadd.bytes(zadd.count() - 1));
+        }
     }
 
-    private void reportRecord(Arguments zadd) {
+    private void reportRecord(RespRequest exec) {
         var redelivery = server.node().redelivery();
-        long tag = CeleryMessages.tagOfRecord(zadd.bytes(1), zadd.bytes(zadd.count() - 1));
-        if (redelivery != null && tag != CeleryMessages.NO_TAG) redelivery.onJobRecorded(tag);
+        if (redelivery != null && exec.outcome() instanceof Outcome.Applied)
+            redelivery.onJobRecorded(recordedTag);
+        recordedTag = CeleryMessages.NO_TAG;
     }
 
     private static boolean isPop(RespRequest request) {
@@ -222,6 +226,7 @@ final class ConnectionPops {
     /// @param isSilent whether the connection drops its replies
     /// @return whether it must drop this one, because the elements in it return to their queue
     boolean withholds(RespRequest request, boolean isSilent) {
+        if (recordedTag != CeleryMessages.NO_TAG && request.isExec()) reportRecord(request);
         if (running.isEmpty()
                 || !(running.remove(
                         request) instanceof RunningPop(var delivery, var bytes, var mayTakeTokens))
@@ -239,7 +244,8 @@ final class ConnectionPops {
         if (request.outcome() instanceof Outcome.Applied(Result.Output(var reply), var _)) {
             long tag = isPop(request) ? CeleryMessages.tagInReply(reply) : CeleryMessages.NO_TAG;
             if (tag != CeleryMessages.NO_TAG)
-                delivery.onCeleryJob(tag);
+                delivery.onCeleryMessage(
+                        CeleryMessages.isTask(reply) ? tag : CeleryMessages.NO_TAG);
             else if (mayTakeTokens && server.has(Capability.PUSH_BACK))
                 hold(request, delivery, reply);
         }

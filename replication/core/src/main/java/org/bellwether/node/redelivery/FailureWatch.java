@@ -62,7 +62,7 @@ public final class FailureWatch {
         return nanos < calmFromNanos;
     }
 
-    /// Whether a node has stopped as planned after this time, or shortly before.
+    /// Whether a node has stopped or restarted after this time, or shortly before.
     boolean hasStopAround(long nanos) {
         return nanos < stopCalmFromNanos;
     }
@@ -184,7 +184,7 @@ public final class FailureWatch {
     public void connected(NodeId peer) {
         if (linked.contains(peer)) disconnected(peer);
         linked.add(peer);
-        gone.remove(peer);
+        if (gone.remove(peer)) stopCalmFromNanos = nowNanos + STOP_AFTERMATH_NANOS;
     }
 
     public void disconnected(NodeId peer) {

@@ -51,24 +51,27 @@ public final class JobRecords {
 
     /// Takes the record of a client of this node.
     void add(long tag) {
+        hasSeenRecord = true;
         note(tag);
         unsent.add(tag);
-        if (unsent.size() == MESSAGE_TAGS_MAX) send();
+        if (unsent.size() == MESSAGE_TAGS_MAX) send(false);
     }
 
     public void received(PeerMessage.JobsRecorded message) {
+        hasSeenRecord = true;
         message.tags().forEach(this::note);
     }
 
     private void note(long tag) {
-        hasSeenRecord = true;
         var pop = awaited.remove(tag);
         if (pop != null) onRecorded.accept(pop);
     }
 
     /// Tells the other nodes the records since the last call.
-    void send() {
-        if (unsent.isEmpty()) return;
+    ///
+    /// @param isAfterStop whether a node may have restarted, and must learn that workers record jobs
+    void send(boolean isAfterStop) {
+        if (unsent.isEmpty() && !(isAfterStop && hasSeenRecord)) return;
         parts.tellPeers(RulesVersion.V8, new PeerMessage.JobsRecorded(List.copyOf(unsent)));
         unsent.clear();
     }

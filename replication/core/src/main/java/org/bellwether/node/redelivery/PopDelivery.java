@@ -72,10 +72,10 @@ public final class PopDelivery implements TrackedPop {
     }
 
     @Override
-    public void onCeleryJob(long ofJob) {
+    public void onCeleryMessage(long ofJob) {
         risk = PopTracker.Risk.DROPS_JOBS;
         tag = ofJob;
-        owner.records().await(tag, this);
+        if (tag != CeleryMessages.NO_TAG) owner.records().await(tag, this);
     }
 
     @Override

@@ -152,7 +152,7 @@ public final class Redelivery implements PopTracker {
     public void onJobRecorded(long tag) {
         if (queues.isOff()) return;
         records.add(tag);
-        if (isStopping) records.send();
+        if (isStopping) records.send(false);
     }
 
     private void onRecorded(PopDelivery pop) {
@@ -310,7 +310,7 @@ public final class Redelivery implements PopTracker {
 
     public void onHeartbeat() {
         reports.publishIfDue();
-        records.send();
+        records.send(failures.hasStopAround(failures.nowNanos()));
         if (queues.isOff() && known.isEmpty()) {
             failures.forgetMembers();
         } else {
@@ -364,7 +364,7 @@ public final class Redelivery implements PopTracker {
     public void stop() {
         isStopping = true;
         reports.publish();
-        records.send();
+        records.send(false);
         parts.tellPeers(RulesVersion.V6, new PeerMessage.Stopping());
     }
 
