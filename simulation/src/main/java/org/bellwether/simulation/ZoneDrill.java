@@ -8,6 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Placement;
 import org.bellwether.api.Placement.Duty;
 import org.bellwether.simulation.Scenario.Option;
@@ -24,6 +25,7 @@ final class ZoneDrill {
             new Placement("b", Duty.REGULAR), new Placement("remote", Duty.STANDBY),
             new Placement("c", Duty.REGULAR));
     private static final int VOTERS = 3;
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
     /// A faulty network can prevent all progress, so it heals once a step has taken this long.
     private static final long FAULTY_STEP_MAX = 8 * World.SECOND;
     private static final long STEP_MAX = 90 * World.SECOND;
@@ -66,9 +68,25 @@ final class ZoneDrill {
             network.unblockAll();
         }
         awaitPlacement();
-        await("the preferred node leads", () -> nodes.stream()
-                .anyMatch(node -> node.leads() && node.placement().isPreferredLeader()));
+        awaitPreferredLeader();
         world.counts().count(FaultCounts.Kind.ZONE_DRILLS);
+    }
+
+    /// A node on a saturated link never catches up, and a transfer to it would stop all writes.
+    private void awaitPreferredLeader() {
+        var preferred = nodes.stream().filter(node -> node.placement().isPreferredLeader())
+                .findFirst().orElseThrow();
+        long[] caughtUpAt = {world.now()};
+        await("the preferred node leads", () -> {
+            if (!lacksCommittedEntries(preferred)) caughtUpAt[0] = world.now();
+            return preferred.leads() || world.now() - caughtUpAt[0] > STEP_MAX / 2;
+        });
+    }
+
+    private boolean lacksCommittedEntries(SimulatedNode node) {
+        var own = node.raft();
+        return own != null && nodes.stream().map(SimulatedNode::raft)
+                .anyMatch(other -> other != null && other.commitIndex() > own.last().index());
     }
 
     private void loseDisk(SimulatedNode victim) {
@@ -127,6 +145,7 @@ final class ZoneDrill {
         network.connectOnly(isInside, isInside.negate());
     }
 
+    /// Waits for a busy cluster, as a Redis client does.
     private void write(Command command, SimulatedNode through) {
         boolean[] isApplied = {false};
         boolean[] isSent = {false};
@@ -134,10 +153,11 @@ final class ZoneDrill {
             if (!isSent[0] && !isApplied[0]) {
                 isSent[0] = true;
                 through.onLoop(
-                        node -> node.store().write(command, Duration.ofSeconds(2), outcome -> {
-                            isApplied[0] = outcome instanceof Outcome.Applied;
-                            isSent[0] = false;
-                        }));
+                        node -> node.store().write(command, WRITE_TIMEOUT,
+                                PatientCaller.of(WRITE_TIMEOUT.toNanos(), outcome -> {
+                                    isApplied[0] = outcome instanceof Outcome.Applied;
+                                    isSent[0] = false;
+                                })));
             }
             return isApplied[0];
         });
