@@ -67,7 +67,7 @@ public final class RedisServerCommand implements Runnable {
         var serve = serveArguments(options, resp, variables);
         boolean mayHavePeers = options.password() != null || has(serve, "--resp-password-file")
                 || List.of("yes", "true").contains(SavedText.keyword(consent));
-        if (!mayHavePeers && (has(serve, "--join") || has(serve, "--listen")))
+        if (!mayHavePeers && (joins(serve) || has(serve, "--listen")))
             throw new Failure(Exit.USAGE, PASSWORD_NEEDED);
         ServeCommand.parse(serve).run(new StandInSteps(options, reach, mayHavePeers));
     }
@@ -89,12 +89,16 @@ public final class RedisServerCommand implements Runnable {
             throw new Failure(Exit.USAGE,
                     "set either requirepass or BELLWETHER_RESP_PASSWORD_FILE");
         all.add("--resp=" + resp);
-        if (!has(all, "--join") && !has(all, "--new")) all.add("--new");
+        if (!joins(all) && !has(all, "--new")) all.add("--new");
         if (!variables.containsKey("BELLWETHER_DROP_IN") && !has(all, "--drop-in"))
             all.add("--drop-in");
         var warning = sources.warning();
         if (warning != null) System.err.println("bell: " + warning);
         return all;
+    }
+
+    private static boolean joins(List<String> arguments) {
+        return has(arguments, "--join") || has(arguments, "--nodes");
     }
 
     private static boolean has(List<String> arguments, String option) {
