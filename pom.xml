@@ -46,8 +46,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <jdk.range>[25,26)</jdk.range>
-    <!-- If Maven runs on JDK 25, it compiles in its own JVM, which is the fastest way. -->
+    <jdk.range>[25,)</jdk.range>
+    <!-- If Maven runs on such a JDK, it compiles in its own JVM, which is the fastest way. -->
     <javac.useMavenJdk>IfMatch</javac.useMavenJdk>
     <repository.root>..</repository.root>
     <!-- Published libraries change both. -->
@@ -481,15 +481,15 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Maven may run on an older Java; the compiler, the tests and the program use JDK 25. -->
+      <!-- Maven may run on an older Java; the compiler, the tests and the program use JDK 25 or later. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
         <executions>
           <execution>
-            <!-- Maven prints the ID in the error if it finds no JDK 25. -->
-            <id>JDK 25 is needed and was not found: install one, for example Temurin 25 (https://adoptium.net), beside the other JDKs, or name it in ~/.m2/toolchains.xml</id>
+            <!-- Maven prints the ID in the error if it finds no such JDK. -->
+            <id>JDK 25 or later is needed and was not found: install one, for example Temurin 25 (https://adoptium.net), beside the other JDKs, or name it in ~/.m2/toolchains.xml</id>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>

@@ -1,35 +1,35 @@
 # shellcheck shell=bash
-# Sourced by `bell` and the benchmarks: finds a JDK 25, chooses the JVM flags, and runs the program.
+# Sourced by `bell` and the benchmarks: finds a JDK, chooses the JVM flags, and runs the program.
 
-is_jdk_25() {
-  [ -x "$1/bin/java" ] && [ -f "$1/release" ] && grep -q '^JAVA_VERSION="25[".+-]' "$1/release"
+has_java_version() { # JDK PATTERN
+  [ -x "$1/bin/java" ] && grep -sqE "^JAVA_VERSION=\"($2)[\".+-]" "$1/release"
 }
 
-find_jdk() {
+# Prints the first installed JDK whose major version matches. Fails if there is none.
+installed_jdk() { # PATTERN
   local candidate home="${HOME:-/nonexistent}" # services may run without HOME
-  for candidate in "${JAVA_HOME:-}" /usr/lib/jvm/*25* /opt/*25* /opt/java/* /usr/local/*25* \
-    "$home"/.sdkman/candidates/java/25* "$home"/.jdks/*25* "$home"/.local/share/mise/installs/java/*25* \
+  for candidate in /usr/lib/jvm/* /opt/* /opt/java/* /usr/local/* \
+    "$home"/{.sdkman/candidates/java,.jdks,.local/share/mise/installs/java}/* \
     {/opt/homebrew,/usr/local}/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
-    /Library/Java/JavaVirtualMachines/*25*/Contents/Home; do
-    if [ -n "$candidate" ] && is_jdk_25 "$candidate"; then
-      echo "$candidate"
-      return
-    fi
+    {,"$home"}/Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    has_java_version "$candidate" "$1" && echo "$candidate" && return
   done
-  if [ -x /usr/libexec/java_home ] && candidate="$(/usr/libexec/java_home -v 25 2>/dev/null)" &&
-    is_jdk_25 "$candidate"; then
-    echo "$candidate"
-    return
-  fi
-  if candidate="$(command -v java)"; then
-    candidate="$(dirname "$(dirname "$(readlink -f "$candidate")")")"
-    if is_jdk_25 "$candidate"; then
-      echo "$candidate"
-    fi
-  fi
+  candidate="$(command -v java)" || return
+  candidate="$(dirname "$(dirname "$(readlink -f "$candidate")")")"
+  has_java_version "$candidate" "$1" && echo "$candidate"
 }
 
-# On JDK 25, Maven compiles all modules in its own JVM, which is faster than starting one for each.
+# Prints a JDK 25, on which releases are tested, or else a newer one, or nothing.
+find_jdk() {
+  local versions
+  for versions in 25 '2[6-9]|[3-9][0-9]'; do
+    has_java_version "${JAVA_HOME:-/nonexistent}" "$versions" && echo "$JAVA_HOME" && return
+    installed_jdk "$versions" && return
+  done
+  return 0
+}
+
+# On this JDK, Maven compiles all modules in its own JVM, which is faster than starting one for each.
 run_maven_on() {
   export JAVA_HOME="$1"
   export MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"

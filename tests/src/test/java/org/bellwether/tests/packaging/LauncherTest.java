@@ -39,15 +39,25 @@ class LauncherTest {
     @Test
     void jdkIsFoundWithoutHome() throws Exception {
         var script = new ProcessBuilder("bash", "-euo", "pipefail", "-c",
-                ". build/jvm.sh; find_jdk").directory(Path.of("..").toFile())
+                ". build/jvm.sh; installed_jdk none || find_jdk").directory(Path.of("..").toFile())
                 .redirectErrorStream(true);
-        var jdk = System.getProperty("java.home");
         script.environment().remove("HOME");
-        script.environment().put("JAVA_HOME", jdk);
+        script.environment().put("JAVA_HOME", System.getProperty("java.home"));
         var process = script.start();
         var said = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), said);
-        assertEquals(jdk, said.strip());
+        assertTrue(Files.isExecutable(Path.of(said.strip(), "bin/java")), said);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"24.0.2, 2", "25.0.3, 0", "26, 0", "27-ea, 0", "31.0.1, 0"})
+    void jdk25AndLaterAreAccepted(String version, int exitCode, @TempDir Path dir)
+            throws Exception {
+        checkout(dir);
+        Files.writeString(dir.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        Files.writeString(dir.resolve("build/jvm.sh"), "installed_jdk() { false; }\n",
+                StandardOpenOption.APPEND);
+        run(exitCode, dir, dir, Map.of(), "version");
     }
 
     /// The user's flags replace the defaults, except the one that ends a node without memory.
@@ -248,7 +258,7 @@ class LauncherTest {
                 run(2, dir, dir, mac, "dev"));
 
         // The search would find the JDK that runs this test.
-        Files.writeString(dir.resolve("build/jvm.sh"), "is_jdk_25() { false; }\n",
+        Files.writeString(dir.resolve("build/jvm.sh"), "has_java_version() { false; }\n",
                 StandardOpenOption.APPEND);
         var said = run(2, dir, dir, Map.of("PATH", tools.toString(), "OSTYPE", "linux-gnu"), "dev");
         assertTrue(said.matches("bell: JDK 25 was not found.*: sdk install java 25.*\n"), said);
