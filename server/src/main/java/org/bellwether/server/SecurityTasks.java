@@ -46,6 +46,7 @@ final class SecurityTasks implements AutoCloseable {
                 config.endpoints().certificateNames(folder.self()));
         var certificate = config.security().certificate();
         if (certificate != null) tls.serve(certificate);
+        tls.setWantedAuthority(config.security().wantedAuthority());
         var settings = folder.settingsForTls();
         if (settings != null) tls.update(settings, System.currentTimeMillis());
         return tls;

@@ -136,7 +136,8 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
 
     private static JsonObject json(BootstrapReply.Waiting reply) {
         return new JsonObject().with("waiting_id", reply.id()).with("founding", reply.isBusy())
-                .with("join", reply.list()).with("reserved_by", reply.reservedBy());
+                .with("join", reply.list()).with("reserved_by", reply.reservedBy())
+                .with("has_data", reply.hasData());
     }
 
     @Override

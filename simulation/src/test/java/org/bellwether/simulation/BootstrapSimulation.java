@@ -282,7 +282,7 @@ final class BootstrapSimulation {
                 case BootstrapAttempt.AskNode(var to) when bug == BootstrapBug.ONLY_ONE_ROUND
                         && to.port() > 1 ->
                     then.accept(new BootstrapReply.Waiting(new UUID(0, 0), node.reply().list(),
-                            false, null));
+                            false, null, false));
                 case BootstrapAttempt.AskNode(var to) -> ask(to, EmptyNode::reply, then);
                 case BootstrapAttempt.ReserveNode(var to, var id) ->
                     ask(to, other -> other.reserve(id), then);
@@ -335,12 +335,12 @@ final class BootstrapSimulation {
         var anyId = new UUID(1, 1);
         if (bug == BootstrapBug.SILENT_NODE_COUNTS_AS_EMPTY
                 && reply instanceof BootstrapReply.NoReply)
-            return new BootstrapReply.Waiting(anyId, own.list(), false, null);
+            return new BootstrapReply.Waiting(anyId, own.list(), false, null, false);
         if (!(reply instanceof BootstrapReply.Waiting other) || other.id().equals(own.id()))
             return reply;
         return new BootstrapReply.Waiting(
                 bug == BootstrapBug.ONLY_ONE_ROUND ? anyId : other.id(),
                 bug == BootstrapBug.LISTS_NOT_COMPARED ? own.list() : other.list(), other.isBusy(),
-                other.reservedBy());
+                other.reservedBy(), other.hasData());
     }
 }

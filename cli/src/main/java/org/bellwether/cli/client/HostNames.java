@@ -1,6 +1,8 @@
 package org.bellwether.cli.client;
 
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +26,19 @@ public final class HostNames {
             }
         }
         return all;
+    }
+
+    /// Whether the host resolves to an address of this machine.
+    public static boolean isLocal(String host) {
+        try {
+            for (var address : InetAddress.getAllByName(host))
+                if (address.isLoopbackAddress()
+                        || NetworkInterface.getByInetAddress(address) != null)
+                    return true;
+            return false;
+        } catch (IOException unknown) {
+            return false;
+        }
     }
 
     /// Whether an address is in both lists, perhaps under another name.

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.tls.Pem;
+import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -22,13 +24,28 @@ public final class SecretFiles {
             description = "Read the initial password of the user admin from the first line of this file (default: generate one, and print it once).")
     private @Nullable Path adminPasswordFile;
 
+    private @Nullable Authority secret;
+
+    /// Takes the CA from [ClusterSecret#VARIABLE], unless an option names it.
+    ///
+    /// @throws Failure if neither has one
+    public Authority requireAuthority(Map<String, String> variables) {
+        var text = variables.getOrDefault(ClusterSecret.VARIABLE, "");
+        if (caKeyFile == null && SavedText.value(text).isEmpty()) {
+            throw new Failure(Exit.USAGE, "a list of nodes needs the same " + ClusterSecret.VARIABLE
+                    + " (or --ca-key-file) on each; `bell ca secret` prints a new one");
+        }
+        secret = caKeyFile == null ? ClusterSecret.decode(text) : readAuthority(caKeyFile);
+        return secret;
+    }
+
     public boolean isGiven() {
-        return caKeyFile != null || adminPasswordFile != null;
+        return secret != null || caKeyFile != null || adminPasswordFile != null;
     }
 
     /// Returns null if there is none.
     public @Nullable Authority authority() {
-        return caKeyFile == null ? null : readAuthority(caKeyFile);
+        return secret != null || caKeyFile == null ? secret : readAuthority(caKeyFile);
     }
 
     /// Returns null if there is none.

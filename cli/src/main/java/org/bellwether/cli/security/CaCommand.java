@@ -13,6 +13,7 @@ import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.options.ClusterSecret;
 import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "ca",
         description = "Manages the cluster's certificate authority (CA).",
-        subcommands = {CaCommand.Create.class, CaCommand.Show.class, CaCommand.Rotate.class,
+        subcommands = {CaCommand.Create.class, CaCommand.Secret.class, CaCommand.Show.class,
+                CaCommand.Rotate.class,
                 CaCommand.Names.class})
 public final class CaCommand {
     private static final String KEY_FILE = "ca.key";
@@ -72,6 +74,17 @@ public final class CaCommand {
             System.out.println(key + " is secret, and for the nodes: bell serve --ca-key-file "
                     + Shell.quote(key.toString()) + " ...");
             System.out.println(certificate + " is for the clients");
+        }
+    }
+
+    @Command(name = "secret", description = {
+            "Prints a new CA as the secret for `bell serve --nodes`.",
+            "The output is one line for an environment file. It gives full access to the cluster."})
+    static final class Secret implements Runnable {
+        @Override
+        public void run() {
+            System.out.println(ClusterSecret.VARIABLE + "=" + ClusterSecret
+                    .encode(Certificates.createAuthority(System.currentTimeMillis())));
         }
     }
 

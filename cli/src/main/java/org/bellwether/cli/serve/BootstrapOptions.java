@@ -43,11 +43,25 @@ final class BootstrapOptions {
             description = "With --restore-from: the encryption key of the backups (default: that of the schedule in --cluster-file).")
     private @Nullable Path restoreKeyFile;
 
+    private boolean isOfList;
     private final DeclaredPasswords passwords = new DeclaredPasswords();
 
     /// Passes what the creation of a cluster has hashed on to the running node.
     DeclaredPasswords passwords() {
         return passwords;
+    }
+
+    /// Turns `--bootstrap` on, for `--nodes`.
+    void enableForList() { isEnabled = true; isOfList = true; }
+
+    /// Names the options that the operator has set in place of those that they imply.
+    String reword(String message) {
+        return isOfList
+                ? message.replace("in --join", "in the list of nodes")
+                        .replace("another list in the list", "another list")
+                        .replace("--ca FILE names the cluster's ca.pem",
+                                "all nodes need the same secret")
+                : message;
     }
 
     boolean isEnabled() {

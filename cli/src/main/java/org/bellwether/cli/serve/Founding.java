@@ -33,7 +33,7 @@ record Founding(NewNode node, UUID id) implements WaitingNode.FirstNode {
     @Override
     public String notReady() {
         return "the node waits for a cluster to join; " + (node.options().isEnabled()
-                ? "the log of the first node in --join says why"
+                ? "the log of the first listed node, or of the one with data, says why"
                 : "`bell init` creates one");
     }
 
@@ -62,6 +62,8 @@ record Founding(NewNode node, UUID id) implements WaitingNode.FirstNode {
                             + detail);
             case BootstrapReply.InCluster(var detail) ->
                 conflict("there is a cluster already, which this node joins by itself: " + detail);
+            case BootstrapReply.Waiting other when other.hasData() ->
+                conflict(address + " has data, which the cluster gets once all nodes run");
             case BootstrapReply.Waiting other -> other.isBusy() && !other.id().equals(id)
                     ? conflict(address + " is creating or joining a cluster")
                     : null;

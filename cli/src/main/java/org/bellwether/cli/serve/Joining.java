@@ -130,7 +130,8 @@ final class Joining {
             }
             // The same line twice a second would hide others.
             String why = String.valueOf(failure.getMessage());
-            if (!why.equals(logged)) log.info("could not join yet, retrying: {}", why);
+            if (!why.equals(logged))
+                log.info("could not join yet, retrying: {}", node.options().reword(why));
             logged = why;
             if (contacts.isInvited()) {
                 LockSupport.parkNanos(RETRY_INTERVAL.toNanos());

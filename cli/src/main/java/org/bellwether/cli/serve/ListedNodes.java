@@ -50,7 +50,8 @@ final class ListedNodes {
             var reservedBy = NodeJson.text(state, "reserved_by");
             return new BootstrapReply.Waiting(UUID.fromString(NodeJson.text(state, "waiting_id")),
                     NodeJson.texts(state, "join"), Boolean.TRUE.equals(state.get("founding")),
-                    reservedBy.isEmpty() ? null : UUID.fromString(reservedBy));
+                    reservedBy.isEmpty() ? null : UUID.fromString(reservedBy),
+                    Boolean.TRUE.equals(state.get("has_data")));
         } catch (Failure | IllegalArgumentException unusable) {
             return new BootstrapReply.NoReply(String.valueOf(unusable.getMessage()));
         }

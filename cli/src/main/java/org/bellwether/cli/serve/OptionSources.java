@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bellwether.cli.options.ClusterSecret;
 import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.ClosestName;
@@ -37,7 +38,8 @@ public final class OptionSources {
     private static final String PREFIX = "BELLWETHER_";
     /// These name the file, JVM flags for the scripts that start nodes, a token, and the login of other commands.
     private static final Set<String> NO_OPTIONS = Set.of("BELLWETHER_CONFIG",
-            "BELLWETHER_NODE_FLAGS", SecurityOptions.TOKEN, "BELLWETHER_CA", "BELLWETHER_USER",
+            "BELLWETHER_NODE_FLAGS", SecurityOptions.TOKEN, ClusterSecret.VARIABLE, "BELLWETHER_CA",
+            "BELLWETHER_USER",
             "BELLWETHER_PASSWORD",
             "BELLWETHER_PASSWORD_FILE");
     /// Kubernetes sets these in every pod if a service is called `bellwether` or `bellwether-NAME`.

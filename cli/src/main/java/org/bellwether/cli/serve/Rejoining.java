@@ -29,6 +29,8 @@ final class Rejoining {
 
     private volatile @Nullable Server running;
 
+    void enable() { isEnabled = true; }
+
     void check(boolean hasContacts) {
         if (isEnabled && !hasContacts) throw new Failure(Exit.USAGE, "--rejoin needs --join");
     }

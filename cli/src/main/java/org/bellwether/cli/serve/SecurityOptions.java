@@ -16,6 +16,7 @@ import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.Shell;
+import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.JoinToken;
 import org.bellwether.frontend.security.Secrets;
 import org.bellwether.frontend.tls.CertificateFiles;
@@ -60,6 +61,7 @@ public final class SecurityOptions {
     @Option(names = "--insecure",
             description = "Allow non-loopback addresses, although the cluster has no authentication or TLS. With --new and --listen, create such a cluster.")
     private boolean insecure;
+    private boolean hasSecret;
 
     /// Returns the host on which the node listens unless an option says otherwise; null if it is not set.
     @Nullable
@@ -88,6 +90,12 @@ public final class SecurityOptions {
             config();
     }
 
+    /// Returns the CA of `--nodes`, which replaces a token that is still set.
+    Authority requireSecret() {
+        hasSecret = true;
+        return secrets.requireAuthority(System.getenv());
+    }
+
     SecretFiles secrets() {
         return secrets;
     }
@@ -100,7 +108,7 @@ public final class SecurityOptions {
     /// Returns the nodes in `--join` with what a new node has to prove itself.
     Contacts contacts(List<NodeUrl> urls) {
         var nodes = NodeUrl.addresses(urls);
-        var token = token();
+        var token = hasSecret ? null : token();
         if (token != null) return new Contacts(nodes, Credentials.ofToken(token), null, null);
         var authority = secrets.authority();
         var password = secrets.adminPassword();
@@ -131,6 +139,16 @@ public final class SecurityOptions {
             throw new Failure(Exit.USAGE, (tokenFile == null ? TOKEN : tokenFile) + ": "
                     + garbled.getMessage());
         }
+    }
+
+    /// Creates a secure cluster of one node, whose administrator has no password unless an option
+    /// sets it.
+    void createSilently(ServerConfig config, String name, int voters, Settings settings)
+            throws StartException {
+        var created = InitialSecurity.create(secrets.authority(), secrets.adminPassword(), true,
+                System.currentTimeMillis());
+        Bootstrap.createCluster(List.of(Bootstrap.firstNode(config.withAnyAddress(), name)), voters,
+                created.withoutInvitation(), settings);
     }
 
     /// Creates a secure cluster of one node.

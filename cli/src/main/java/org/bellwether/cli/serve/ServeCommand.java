@@ -45,6 +45,8 @@ public final class ServeCommand implements Runnable {
     ServeOptions options = new ServeOptions();
 
     private @Nullable NextStart nextStart;
+    /// Null without `--nodes`.
+    private @Nullable ListedStart listed;
     private StartSteps steps = StartSteps.NONE;
 
     /// @param arguments `serve` with all options
@@ -104,6 +106,7 @@ public final class ServeCommand implements Runnable {
 
     private void serve(Logger log, LogOutput output) throws StartException {
         options.checkCombination();
+        listed = options.findInList(log);
         var dir = options.folder();
         try (var owner = FolderOwner.keep(dir)) {
             if (owner.user() != null) {
@@ -129,12 +132,19 @@ public final class ServeCommand implements Runnable {
         if (isNew) config = addresses.addToNewNode(config);
         addresses.checkDistinct(config);
         prepareFolder(config);
-        if (contacts != null) {
-            new Joining(new NewNode(config, options.name, contacts, options.bootstrap,
-                    options.votersTarget(),
-                    options.dropIn.isGiven()), log).join();
+        boolean joins = contacts != null && !Bootstrap.isNode(dir);
+        if (contacts != null && joins) {
+            new Joining(newNode(config, contacts), log).join();
         } else if (isNew && !Bootstrap.isNode(dir)) {
             createCluster(config);
+        }
+        SecretAdoption adoption = null;
+        if (listed == null) {
+            ListedStart.forget(dir);
+        } else {
+            adoption = listed.prepare(newNode(config, options.security.contacts(options.join)),
+                    joins);
+            config = config.withSecurity(config.security().wanting(adoption.wantedFingerprint()));
         }
         FolderCluster.Check check = steps::refusalOf;
         var server = Server.start(config, why -> {
@@ -147,6 +157,7 @@ public final class ServeCommand implements Runnable {
         options.bootstrap.watchClusterFile(server);
         HeapSizer.start();
         if (nextStart != null) nextStart.addChecksTo(server);
+        if (adoption != null) adoption.start(server);
         options.rejoining.started(server);
         var signals = StopSignals.install();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -160,6 +171,11 @@ public final class ServeCommand implements Runnable {
         }, "stop"));
         announce(server, addresses, isNew);
         awaitSignal();
+    }
+
+    private NewNode newNode(ServerConfig config, Contacts contacts) {
+        return new NewNode(config, options.name, contacts, options.bootstrap,
+                options.votersTarget(), options.dropIn.isGiven());
     }
 
     private void announce(Server server, ListenAddresses addresses, boolean isNew) {
@@ -177,7 +193,7 @@ public final class ServeCommand implements Runnable {
     }
 
     private void prepareFolder(ServerConfig config) throws StartException {
-        steps.prepareFolder(!options.join.isEmpty(), other -> {
+        steps.prepareFolder(!options.join.isEmpty() && listed == null, other -> {
             createCluster(config.withDir(other));
             return config;
         });
@@ -187,6 +203,10 @@ public final class ServeCommand implements Runnable {
         var contacts = NodeUrl.addresses(options.join);
         var check = new CopyCheck(dir, contacts, options.bootstrap.isEnabled());
         if (contacts.isEmpty()) return check;
+        var ofList = listed;
+        if (ofList != null) {
+            return check.andThen(cluster -> { ofList.warnAboutUnlisted(cluster); return null; });
+        }
         return check.andThen(new JoinCheck(dir, contacts, options.hasToken(),
                 options.bootstrap.isEnabled(), log));
     }
@@ -196,7 +216,7 @@ public final class ServeCommand implements Runnable {
         int target = options.votersTarget();
         var settings = options.bootstrap.firstSettings(options.dropIn.isGiven());
         if (steps.securesSilently()) {
-            var _ = options.security.createCluster(config, node, target, settings);
+            options.security.createSilently(config, node, target, settings);
         } else if (options.security.createsSecureCluster()) {
             System.out.println(options.security.createCluster(config, node, target, settings));
         } else {

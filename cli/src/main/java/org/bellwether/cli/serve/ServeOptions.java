@@ -27,6 +27,7 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -49,6 +50,11 @@ final class ServeOptions {
             converter = NodeUrl.Converter.class,
             description = "Join a cluster through these HTTP addresses, if the data directory is empty. If a DNS name resolves to several IP addresses, all are tried. If no cluster exists yet, the node waits for `bell init` or --bootstrap.")
     List<NodeUrl> join = List.of();
+
+    @Option(names = "--nodes", split = ",", paramLabel = "HOST", converter = ListenHost.class,
+            description = "The hosts of all nodes, which also share the secret $BELLWETHER_SECRET from `bell ca secret`. It implies --join, --bootstrap and --rejoin, with the default ports. A node finds itself in the list by its addresses, or by --listen. One node may bring data.")
+    private List<String> nodes = List.of();
+    private @Nullable NodeList list;
 
     @Mixin
     BootstrapOptions bootstrap = new BootstrapOptions();
@@ -210,7 +216,30 @@ final class ServeOptions {
         security.secrets().checkAgainst(authorities, !join.isEmpty());
     }
 
+    /// Adds the options that `--nodes` implies.
+    private void expandList() {
+        var listed = NodeList.normalize(nodes).stream().map(host -> new NodeUrl(NodeUrl.Scheme.NONE,
+                new Address(host, Addresses.DEFAULT_HTTP.port()))).toList();
+        if (fresh || advertise.isGiven() || !(join.isEmpty() || join.equals(listed))) {
+            throw new Failure(Exit.USAGE, "--nodes replaces --new, --join, --advertise-http and"
+                    + " --advertise-peer; remove these options, or their variables");
+        }
+        join = listed;
+        bootstrap.enableForList();
+        rejoining.enable();
+    }
+
+    /// Returns null without `--nodes`. Called before [#addresses].
+    @Nullable
+    ListedStart findInList(Logger log) {
+        if (nodes.isEmpty()) return null;
+        var secret = security.requireSecret();
+        list = NodeList.find(nodes, security.listen(), ListenHost.remembered(folder()), log);
+        return new ListedStart(folder(), list, secret, log);
+    }
+
     void checkCombination() {
+        if (!nodes.isEmpty()) expandList();
         if (fresh && !join.isEmpty())
             throw new Failure(Exit.USAGE,
                     "--new creates a cluster, and --join joins one; use only one of them");
@@ -246,7 +275,7 @@ final class ServeOptions {
     ///
     /// @param hasToken whether the node joins a secure cluster
     ListenAddresses addresses(boolean isNew, boolean hasToken) {
-        var host = security.listen();
+        var host = list == null ? security.listen() : list.listenHost();
         if (host == null && hasToken && http == null && peer == null)
             host = SecurityOptions.addressTowards(join);
         var chosenHttp = http;
@@ -260,7 +289,7 @@ final class ServeOptions {
         var usualResp = host == null
                 ? Addresses.DEFAULT_RESP
                 : new Address(host, Addresses.DEFAULT_RESP.port());
-        return new ListenAddresses(host, chosenHttp, chosenPeer,
+        return new ListenAddresses(list == null ? host : list.self(), chosenHttp, chosenPeer,
                 resp == null ? usualResp : resp.address(), respCluster.address(),
                 respSentinel.address(), etcd.address(host));
     }
@@ -278,7 +307,11 @@ final class ServeOptions {
                     .withSnapshotRate(snapshotRate)
                     .withScriptTime(scriptTime)
                     .withLogKeep(logKeep, logKeepTime);
-            config = etcd.addTo(advertise.of(config), addresses.etcd())
+            config = list == null
+                    ? advertise.of(config)
+                    : config.withAdvertised(new Address(list.self(), Addresses.DEFAULT_HTTP.port()),
+                            new Address(list.self(), Addresses.DEFAULT_PEER.port()));
+            config = etcd.addTo(config, addresses.etcd())
                     .withBrowsers(httpHosts, httpOrigins).inDevCluster(devOrigins);
             var password = respPasswordFile == null ? null : PasswordFile.ofPorts(respPasswordFile);
             if (addresses.resp() != null) {

@@ -29,7 +29,9 @@ public interface StartSteps {
     }
 
     /// Called before anything is written to the data directory. It may put a node there.
-    default void prepareFolder(boolean joins, FirstNode first) throws StartException {}
+    ///
+    /// @param mustJoin whether a new node cannot bring data into its cluster
+    default void prepareFolder(boolean mustJoin, FirstNode first) throws StartException {}
 
     /// See [FolderCluster.Check].
     default @Nullable String refusalOf(FolderCluster cluster) {

@@ -1,6 +1,7 @@
 package org.bellwether.cli.serve;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,7 +18,7 @@ import org.bellwether.server.folder.Bootstrap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/// Performs the attempts of `--bootstrap` on the first listed node.
+/// Performs the attempts of `--bootstrap` on the first listed node, or on the one with data.
 final class UnattendedStart {
     private static final Duration BACKOFF_MIN = Duration.ofSeconds(2);
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
@@ -40,11 +41,16 @@ final class UnattendedStart {
     /// Returns whether the data directory now holds a new cluster.
     boolean attempt() throws StartException {
         if (System.nanoTime() - nextAttemptNanos < 0) return false;
-        var attempt = new BootstrapAttempt(state, listed.addresses());
+        var addresses = new ArrayList<>(listed.addresses());
+        var self = node.config().newNodeAddresses().http();
+        if (addresses.remove(self)) addresses.addFirst(self);
+        boolean hasData = state.reply().hasData();
+        var attempt = new BootstrapAttempt(state, addresses);
         var action = attempt.begin();
         while (true) {
             switch (action) {
                 case AskNode(var address) -> action = attempt.onReply(listed.ask(address));
+                case CheckBackups _ when hasData -> action = attempt.onBackups(null);
                 case CheckBackups _ -> {
                     // All nodes are empty, so an invalid cluster file is a usage error.
                     node.options().declaration();
@@ -52,8 +58,12 @@ final class UnattendedStart {
                 }
                 case ReserveNode(var address, var id) ->
                     action = attempt.onReply(listed.reserve(address, id));
+                case CreateCluster _ when hasData -> {
+                    return true;
+                }
                 case CreateCluster _ -> {
-                    log.info("all nodes in --join run and are empty; creating the cluster");
+                    log.info("{}", node.options()
+                            .reword("all nodes in --join run and are empty; creating the cluster"));
                     logged = "";
                     var failure = failureOf(creation -> creation.create(null));
                     if (failure == null) return true;
@@ -63,7 +73,8 @@ final class UnattendedStart {
                     action = new RetryLater(failure);
                 }
                 case RetryLater(var reason) -> {
-                    if (!reason.equals(logged)) log.warn("not creating a cluster: {}", reason);
+                    if (!reason.equals(logged))
+                        log.warn("not creating a cluster: {}", node.options().reword(reason));
                     logged = reason;
                     return false;
                 }

@@ -7,6 +7,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.cli.serve.SoleMember;
 import org.bellwether.cli.serve.StartSteps;
 import org.bellwether.resp.config.NetworkReach;
 import org.bellwether.resp.config.RespConfig;
@@ -47,7 +48,7 @@ final class StandInSteps implements StartSteps {
         var log = LoggerFactory.getLogger("bell");
         if (!options.ignored().isEmpty())
             log.info("these options have no effect here: {}", String.join(", ", options.ignored()));
-        return config.withRespConfigs(this::adjustPort);
+        return SoleMember.returnToLoopback(config).withRespConfigs(this::adjustPort);
     }
 
     private RespConfig adjustPort(RespConfig port) {
@@ -70,16 +71,18 @@ final class StandInSteps implements StartSteps {
     }
 
     @Override
-    public void prepareFolder(boolean joins, FirstNode first) throws StartException {
-        isNewMember = joins && !Bootstrap.isNode(options.nodeDir());
-        new RedisVolume(options.files(), options.nodeDir()).prepare(joins, first::createIn);
+    public void prepareFolder(boolean mustJoin, FirstNode first) throws StartException {
+        new RedisVolume(options.files(), options.nodeDir()).prepare(mustJoin, first::createIn);
+        isNewMember = !Bootstrap.isNode(options.nodeDir());
     }
 
     @Override
     public @Nullable String refusalOf(FolderCluster cluster) {
         isAlone = cluster.isAlone();
         if (cluster.isSecure())
-            return isAlone || mayHavePeers ? null : RedisServerCommand.PASSWORD_NEEDED;
+            return cluster.peers().isEmpty() || mayHavePeers
+                    ? null
+                    : RedisServerCommand.PASSWORD_NEEDED;
         return options.nodeDir() + " holds an insecure cluster, whose other ports need no login."
                 + " Start it with `bell serve`, and run `bell secure` and `bell secure --require`";
     }

@@ -1,6 +1,8 @@
 package org.bellwether.server.folder;
 
+import java.util.List;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.Member;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster that a data folder holds.
@@ -8,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// @param isAlone  whether the node has created this cluster by `--new`, and is its only member
 /// @param isSecure whether the cluster has a certificate authority
 /// @param change   null if the node keeps its address
+/// @param peers    the other members
 public record FolderCluster(ClusterId id, boolean isAlone, boolean isSecure,
-        @Nullable AddressChange change) {
+        @Nullable AddressChange change, List<Member> peers) {
     /// Decides whether a node may start, before it opens any port.
     @FunctionalInterface
     public interface Check {

@@ -32,7 +32,8 @@ public final class FolderOwner implements AutoCloseable {
     private static final Pattern NODE_FILES = Pattern
             .compile("log(\\.new|\\.removed|\\.before-recovery.*)?"
                     + "|(tables|audit|evidence|restoring|join\\.(nonce|reserved)|seat|removed|duplicate|listen"
-                    + "|copy|redis\\.sha256|admin\\.password|(cluster-file|redis-options)\\.applied"
+                    + "|copy|redis\\.sha256|admin\\.password|(cluster-file|redis-(options|server))\\.applied"
+ + "|nodes|secrets\\.adopted"
                     + "|ca\\.pem|node\\.(pid|token|http))(\\..*\\.part)?");
     /// Operators link these to other disks.
     private static final List<String> MOVABLE = List.of(DataFolder.LOG, Tables.FOLDER, "audit");

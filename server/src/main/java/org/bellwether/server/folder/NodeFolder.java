@@ -281,7 +281,8 @@ public final class NodeFolder implements AutoCloseable {
                         DataFolder.findCopyNote(dir, identity))
                 : null;
         return new FolderCluster(identity.cluster(), isOnlyMember && !hasJoined && !hasInherited,
-                latestSecurity.version() > 0, change);
+                latestSecurity.version() > 0, change, joinRecord.contacts().stream()
+                        .filter(member -> !member.id().equals(identity.node())).toList());
     }
 
     private boolean hasNewAddress() {

@@ -388,7 +388,7 @@ class ArchitectureTest {
                     .uses("server", "server.folder", "server.config", "frontend.tls",
                             "frontend.security", "text", "frontend", "etcd")
                     .outside(SLF4J),
-            cliPart("cli.standin")
+            cliPart("cli.standin").uses("cli.options", "cli.moving", "redis.dump", "redis.rdb")
                     .uses("cli.serve", "server", "server.folder", "server.config", "disk")
                     .uses("archive.importing", "archive.resp", "resp.config", "frontend.tls",
                             "frontend.security")

@@ -47,6 +47,13 @@ public record PasswordHash(Bytes salt, int rounds, Bytes hash) {
         return of(digest, salt);
     }
 
+    /// Returns random bytes, which no password matches. Cheap.
+    public static PasswordHash ofNoPassword() {
+        byte[] hash = new byte[HASH_BITS / Byte.SIZE];
+        RANDOM.nextBytes(hash);
+        return new PasswordHash(Bytes.wrap(new byte[SALT_BYTES]), ROUNDS, Bytes.wrap(hash));
+    }
+
     /// Like [#of(String)], for a hash that all nodes must compute alike.
     public static PasswordHash of(String digest, byte[] salt) {
         return new PasswordHash(Bytes.wrap(salt), ROUNDS,

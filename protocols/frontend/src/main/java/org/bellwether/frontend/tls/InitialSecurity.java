@@ -26,13 +26,15 @@ public record InitialSecurity(SecurityRecord settings, JoinToken token) {
     /// Takes some tenths of a second.
     ///
     /// @param authority made beforehand; null for a new one
-    /// @param password  of the user [#ADMIN]
+    /// @param password  of the user [#ADMIN]; null if none may log in
     /// @param required  whether TLS and a login are required from the first moment
-    public static InitialSecurity create(@Nullable Authority authority, String password,
+    public static InitialSecurity create(@Nullable Authority authority, @Nullable String password,
             boolean required, long nowMillis) {
         var signing = authority == null ? Certificates.createAuthority(nowMillis) : authority;
-        var digest = PasswordHash.digest(password.getBytes(StandardCharsets.UTF_8));
-        var admin = new User(ADMIN, true, List.of(PasswordHash.of(digest)), List.of(Rule.ADMIN));
+        var hash = password == null
+                ? PasswordHash.ofNoPassword()
+                : PasswordHash.of(PasswordHash.digest(password.getBytes(StandardCharsets.UTF_8)));
+        var admin = new User(ADMIN, true, List.of(hash), List.of(Rule.ADMIN));
         var token = new JoinToken(Certificates.fingerprint(signing.certificate()),
                 Secrets.random());
         var invitation = Invitation.of("first", token.secret(), nowMillis + INVITATION.toMillis(),

@@ -16,6 +16,7 @@ public final class NodeTls {
     private final NodeId self;
     private final Collection<String> names;
     private volatile @Nullable TlsContexts contexts;
+    private volatile @Nullable String wantedAuthority;
     private volatile @Nullable CertificateFiles files;
 
     /// @param names host names and IP addresses under which this node is reached
@@ -93,4 +94,9 @@ public final class NodeTls {
         var served = files;
         if (served != null) served.reload(nowMillis);
     }
+
+    /// Returns the fingerprint of the CA that this node would adopt; null for none.
+    public @Nullable String wantedAuthority() { return wantedAuthority; }
+
+    public void setWantedAuthority(@Nullable String fingerprint) { wantedAuthority = fingerprint; }
 }

@@ -116,6 +116,7 @@ public final class SecurityRoutes {
                 .with("fingerprint", Certificates.fingerprint(settings.authority().certificate()))
                 .with("authorities", settings.authorities().size()).with("names", settings.names())
                 .with("users", settings.users().size()).with("missing", missing(settings))
+                .withPresent("wanted_fingerprint", node.tls().wantedAuthority())
                 .with("open_clients", node.openClients().getAsInt()).reply());
     }
 

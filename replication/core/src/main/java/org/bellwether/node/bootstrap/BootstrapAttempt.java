@@ -16,7 +16,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The second round also reserves each node, durably. The new cluster acknowledges writes before the
 /// others have joined. If its only disk is lost then, their reservations prevent a second cluster.
+///
+/// A node that [brings its data][EmptyNode#withData] makes the same attempt before it serves, and
+/// stops those of all others. So with two such nodes, none serves.
 public final class BootstrapAttempt {
+    private static final String CHOOSE = "Choose the data to keep, and give the other nodes empty"
+            + " volumes, without Redis's files";
+
     private final EmptyNode self;
     private final BootstrapReply.Waiting own;
     private final List<Address> nodes;
@@ -60,6 +66,8 @@ public final class BootstrapAttempt {
                 giveUp("this node does not answer at its advertised address yet: " + detail);
             case BootstrapReply.NoReply(var detail) ->
                 giveUp("all nodes in --join must run, because one may have data: " + detail);
+            case BootstrapReply.InCluster(var detail) when own.hasData() ->
+                giveUp(detail + "; this node has other data. " + CHOOSE);
             case BootstrapReply.InCluster(var detail) -> giveUp(detail
                     + "; if that cluster has lost its quorum, run `bell recover` there");
             case BootstrapReply.Waiting waiting -> onWaiting(waiting);
@@ -80,10 +88,16 @@ public final class BootstrapAttempt {
             return "is this node's advertised address, but another node answers there";
         if (!node.list().equals(own.list()))
             return "has another list in --join: " + String.join(",", node.list());
+        if (node.hasData() && !node.id().equals(own.id())) {
+            return own.hasData()
+                    ? "has data, and so has this node. " + CHOOSE
+                    : "has data, so this node waits to join it";
+        }
         if (node.isBusy()) return "is creating or joining a cluster";
         if (node.reservedBy() != null && !node.reservedBy().equals(own.id())) {
             return "was reserved for an earlier cluster, whose first node has lost its data. To"
-                    + " start again, empty the data directories of all nodes";
+                    + " start again, empty the data directories of all "
+                    + (own.hasData() ? "other nodes" : "nodes");
         }
         return isReserving && !node.id().equals(ids.get(next)) ? "has just been replaced" : null;
     }

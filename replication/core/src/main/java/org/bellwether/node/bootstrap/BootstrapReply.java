@@ -10,8 +10,9 @@ public sealed interface BootstrapReply {
     /// @param list       the node's `--join`
     /// @param isBusy     whether it is creating or joining a cluster
     /// @param reservedBy the ID of the node that has reserved it; null if none has
-    record Waiting(UUID id, List<String> list, boolean isBusy,
-            @Nullable UUID reservedBy) implements BootstrapReply {}
+    /// @param hasData    whether it is a one-node cluster that waits to grow into the listed one
+    record Waiting(UUID id, List<String> list, boolean isBusy, @Nullable UUID reservedBy,
+            boolean hasData) implements BootstrapReply {}
 
     /// The node has data of a cluster.
     record InCluster(String detail) implements BootstrapReply {}

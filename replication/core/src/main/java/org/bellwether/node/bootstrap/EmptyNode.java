@@ -14,6 +14,7 @@ public final class EmptyNode {
     private @Nullable UUID reservedBy;
     private long reservations;
     private boolean isBusy;
+    private boolean hasData;
 
     /// @param id              stored on the node's disk
     /// @param reservedBy      the saved reservation; null if there is none
@@ -26,8 +27,16 @@ public final class EmptyNode {
         this.saveReservation = saveReservation;
     }
 
+    /// Returns the state of a one-node cluster that waits beside the empty nodes. It joins none,
+    /// and makes the attempts in place of the first listed node.
+    public static EmptyNode withData(UUID id, List<String> list) {
+        var node = new EmptyNode(id, list, id, _ -> {});
+        node.hasData = true;
+        return node;
+    }
+
     public synchronized BootstrapReply.Waiting reply() {
-        return new BootstrapReply.Waiting(id, list, isBusy, reservedBy);
+        return new BootstrapReply.Waiting(id, list, isBusy, reservedBy, hasData);
     }
 
     /// Agrees that the node with this ID creates the cluster. A disk agrees to only one ID.

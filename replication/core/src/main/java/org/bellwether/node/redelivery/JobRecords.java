@@ -69,7 +69,8 @@ public final class JobRecords {
 
     /// Tells the other nodes the records since the last call.
     ///
-    /// @param isAfterStop whether a node may have restarted, and must learn that workers record jobs
+    /// @param isAfterStop whether a node may have restarted, and must learn that workers record
+    ///                    jobs
     void send(boolean isAfterStop) {
         if (unsent.isEmpty() && !(isAfterStop && hasSeenRecord)) return;
         parts.tellPeers(RulesVersion.V8, new PeerMessage.JobsRecorded(List.copyOf(unsent)));

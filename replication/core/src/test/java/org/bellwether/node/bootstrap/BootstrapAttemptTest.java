@@ -38,6 +38,23 @@ class BootstrapAttemptTest {
     }
 
     @Test
+    void onlyASingleNodeWithDataCreatesTheCluster() {
+        var list = first.reply().list();
+        var imported = EmptyNode.withData(new UUID(0, 3), list);
+        for (var other : List.of(first, EmptyNode.withData(new UUID(0, 4), list))) {
+            var ofOther = new BootstrapAttempt(other, List.of(A, B));
+            ofOther.onReply(other.reply());
+            assertTrue(ofOther.onReply(imported.reply()).toString().contains("b:1 has data"));
+        }
+        var own = new BootstrapAttempt(imported, List.of(B, A));
+        own.onReply(imported.reply());
+        own.onReply(first.reply());
+        var step = assertInstanceOf(BootstrapAttempt.ReserveNode.class, own.onBackups(null));
+        assertInstanceOf(BootstrapAttempt.CreateCluster.class,
+                own.onReply(first.reserve(step.founder())));
+    }
+
+    @Test
     void initOnAnotherNodeEndsTheAttempt() {
         attempt.onReply(first.reply());
         attempt.onReply(second.reply());

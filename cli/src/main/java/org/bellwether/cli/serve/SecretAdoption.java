@@ -1,0 +1,133 @@
+package org.bellwether.cli.serve;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import org.bellwether.api.Address;
+import org.bellwether.checks.SelfCheck;
+import org.bellwether.cli.client.ClusterStatus;
+import org.bellwether.cli.client.Credentials;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.client.ServerProblem;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.frontend.tls.Certificates;
+import org.bellwether.server.Server;
+import org.bellwether.server.folder.AtomicFile;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the secret of `--nodes` the CA of an existing cluster, by the steps of `bell ca rotate`.
+///
+/// The rotation begins only when all members have the same secret, so a wrong one on a single node
+/// changes nothing. A node adopts each secret once: a key that a later rotation has replaced may be
+/// stolen, and an old configuration must not bring it back.
+final class SecretAdoption {
+    private static final String FILE = "secrets.adopted";
+    private static final String PATH = "/v1/security";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+    private final Logger log = LoggerFactory.getLogger("bell");
+    private final Path dir;
+    private final Authority secret;
+    private final String fingerprint;
+    /// The fingerprints of the secrets that have been in effect on this node, one on each line.
+    private final String adopted;
+    private @Nullable NodeClient client;
+    private List<Authority> authoritiesOfClient = List.of();
+
+    SecretAdoption(Path dir, Authority secret) throws IOException {
+        this.dir = dir;
+        this.secret = secret;
+        this.fingerprint = Certificates.fingerprint(secret.certificate());
+        this.adopted = Files.exists(dir.resolve(FILE)) ? Files.readString(dir.resolve(FILE)) : "";
+    }
+
+    /// Returns null if this node must not adopt its secret.
+    @Nullable
+    String wantedFingerprint() { return adopted.contains(fingerprint) ? null : fingerprint; }
+
+    void start(Server server) {
+        Thread.ofPlatform().daemon().name("secret").start(() -> run(server));
+    }
+
+    private void run(Server server) {
+        String logged = null;
+        while (wantedFingerprint() != null && !isInEffect(server)) {
+            var obstacle = step(server);
+            if (obstacle != null && !obstacle.equals(logged)) {
+                log.warn("the cluster has not adopted this node's secret yet: {}", obstacle);
+                if (logged == null) addCheckTo(server);
+                logged = obstacle;
+            }
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
+        if (client != null)
+            log.info("the cluster has adopted the secret; clients with TLS need the new ca.pem");
+        if (wantedFingerprint() != null) remember();
+        if (logged == null) addCheckTo(server);
+    }
+
+    private boolean isInEffect(Server server) { return server.authorities().indexOf(secret) == 0; }
+
+    private void addCheckTo(Server server) {
+        server.addSelfCheck(SelfCheck.JOIN, () -> {
+            if (!server.authorities().contains(secret)) {
+                throw new IOException("its secret is not the cluster's. Give all nodes the present"
+                        + " one, or a new one from `bell ca secret`");
+            }
+        });
+    }
+
+    /// Takes the next step of the rotation, and returns why it cannot; otherwise null.
+    private @Nullable String step(Server server) {
+        var authorities = server.authorities();
+        if (authorities.isEmpty()) return "it is insecure; run `bell secure` first";
+        if (client == null || !authorities.equals(authoritiesOfClient)) {
+            client = new NodeClient(List.of(server.self().http()), TIMEOUT,
+                    Credentials.ofAuthority(authorities.getFirst()));
+            authoritiesOfClient = authorities;
+        }
+        try {
+            var rotate = Call.of("POST", PATH + "/rotate?finish=true");
+            if (!authorities.contains(secret)) {
+                var dissenter = findMemberWithoutSecret(client);
+                if (dissenter != null) return dissenter + " has another secret, or none";
+                rotate = Call.json("POST", PATH + "/rotate",
+                        Map.of("authority", secret.secretPem()));
+            }
+            var answer = client.ask(rotate);
+            return answer.status() == 200 ? null : ServerProblem.of(answer);
+        } catch (Failure failed) {
+            return String.valueOf(failed.getMessage());
+        }
+    }
+
+    private @Nullable String findMemberWithoutSecret(NodeClient own) {
+        for (var member : ClusterStatus.of(own.ask(Call.get("/v1/cluster"))).members()) {
+            var status = NodeJson
+                    .object(own.only(Address.parse(member.http())).ask(Call.get(PATH)));
+            if (!fingerprint.equals(status.get("wanted_fingerprint"))) return member.http();
+        }
+        return null;
+    }
+
+    private void remember() {
+        try {
+            AtomicFile.replace(dir.resolve(FILE),
+                    (adopted + fingerprint + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException broken) {
+            log.warn("cannot write {}: {}", dir.resolve(FILE), FailureReason.of(broken));
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package org.bellwether.tests.packaging;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.cli.Typed;
+import org.bellwether.disk.Folders;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.Machines;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The drop-in image on three machines keeps a queue's jobs through what happens to small servers.
+/// It begins as a cluster that was grown by the steps of release 0.4.0, with that release's jar.
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class ThreeMachinesTest {
+    private static final int APPLICATION = 4;
+    private static final int SPARE = 5;
+    private static final String HEALTH_CHECK = "REDISCLI_AUTH=secret redis-cli -e exists health";
+    /// A producer and a worker that use all nodes in turn, and write down their jobs.
+    private static final String QUEUE = """
+            cd '%s'; export REDISCLI_AUTH=secret
+            ask() { redis-cli -e -h "$(awk "/redis$((n %% 3 + 1))/ { print \\$1 }" hosts)" "$@"; }
+            for ((n = 0; ; n++)); do
+              [ -e drain ] || { ask lpush queue:default $n && echo $n >>added; }
+              ask brpop queue:default 0.1 >>done
+              [ -e drain ] || { ask lpush queue:backlog b$n && echo b$n >>added; }
+              [ ! -e drain ] || ask rpop queue:backlog 1000 >>done
+              sleep 0.02
+            done >/dev/null 2>&1""";
+
+    @TempDir
+    Path dir;
+    private Machines machines;
+    private final Map<Integer, DropInContainer> nodes = new HashMap<>();
+    private final Map<Integer, Integer> machineOfNode = new HashMap<>(Map.of(1, 1, 2, 2, 3, 3));
+
+    @BeforeAll
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    static void buildImage(@TempDir Path packages) throws Exception {
+        DropInImageTest.buildImage(packages);
+    }
+
+    @AfterEach
+    void removeContainers() {
+        nodes.values().forEach(DropInContainer::close);
+        if (machines != null) machines.close();
+    }
+
+    @Test
+    void noAcknowledgedJobIsLost() throws Exception {
+        machines = Machines.withOwnSystems(dir, SPARE);
+        writeHosts();
+        startReleasedCluster();
+        Files.createFile(dir.resolve("added"));
+        machines.startScript(APPLICATION, QUEUE.formatted(dir));
+        awaitRecovery(1);
+
+        var secret = Typed.run(0, "ca", "secret").strip();
+        for (int node = 1; node <= 3; node++) {
+            nodes.get(node).stop();
+            startListed(node, secret);
+            awaitRecovery(node);
+        }
+        awaitLog(1, "has adopted the secret");
+        nodes.get(1).awaitShell("bell upgrade");
+
+        for (int node = 1; node <= 3; node++) {
+            nodes.get(node).kill();
+            awaitJobs();
+            Folders.delete(machines.folder(node));
+            if (node == 1) {
+                startListed(node, Typed.run(0, "ca", "secret").strip());
+                awaitLog(node, "all nodes need the same secret");
+                nodes.get(node).kill();
+            }
+            startListed(node, secret);
+            awaitRecovery(node);
+        }
+
+        nodes.get(2).kill();
+        machineOfNode.put(2, SPARE);
+        writeHosts();
+        startListed(2, secret);
+        awaitRecovery(2);
+        nodes.get(1).kill();
+        awaitJobs();
+
+        Files.createFile(dir.resolve("drain"));
+        Await.until(() -> "lost jobs: " + missingJobs(), () -> missingJobs().isEmpty());
+        System.out.println(lines("added").size() + " jobs, none lost");
+        nodes.get(2).kill();
+        nodes.get(3).awaitShell("! " + HEALTH_CHECK);
+    }
+
+    private void startReleasedCluster() throws Exception {
+        var jar = Path
+                .of(Packages.run(dir, ".ci/released-jar", "41e19766").lines().toList().getLast());
+        var released = "--volume=" + jar + ":/opt/bellwether/lib/bell.jar:ro";
+        start(1, released, "--env=BELLWETHER_LISTEN=redis1");
+        nodes.get(1).awaitShell(HEALTH_CHECK);
+        var token = nodes.get(1)
+                .shell("bell invite 2>/dev/null | grep -o 'BELLWETHER_TOKEN=[^ ]*'");
+        for (int node = 2; node <= 3; node++)
+            start(node, released, "--env=BELLWETHER_LISTEN=redis" + node,
+                    "--env=BELLWETHER_JOIN=redis1:7401", "--env=" + token);
+    }
+
+    private void startListed(int node, String secret) throws IOException {
+        start(node, "--env=BELLWETHER_NODES=redis1,redis2,redis3", "--env=" + secret);
+    }
+
+    private void start(int node, String... options) throws IOException {
+        var all = new ArrayList<>(List.of(options));
+        all.add("--memory=512");
+        all.add("--volume=" + Files.createDirectories(machines.folder(node)) + ":/data");
+        all.add("--volume=" + dir.resolve("hosts") + ":/etc/hosts:ro");
+        nodes.put(node, new DropInContainer(machines.inNetworkOf(machineOfNode.get(node)), all,
+                "--requirepass", "secret"));
+    }
+
+    private void writeHosts() throws IOException {
+        var hosts = new StringBuilder("127.0.0.1 localhost\n");
+        machineOfNode.forEach((node, machine) -> hosts
+                .append(Machines.address(machine) + " redis" + node + "\n"));
+        Files.writeString(dir.resolve("hosts"), hosts);
+    }
+
+    private void awaitLog(int node, String text) {
+        Await.until(nodes.get(node)::log, () -> nodes.get(node).log().contains(text));
+    }
+
+    private void awaitRecovery(int node) {
+        nodes.get(node).awaitShell(HEALTH_CHECK);
+        nodes.get(node).awaitShell("bell status | grep '3 of 3 voters are up'");
+        awaitJobs();
+    }
+
+    private void awaitJobs() {
+        int before = lines("added").size();
+        Await.until("more jobs", () -> lines("added").size() > before + 50);
+    }
+
+    private Set<String> missingJobs() {
+        var jobs = lines("added");
+        jobs.removeAll(lines("done"));
+        return jobs;
+    }
+
+    private Set<String> lines(String file) {
+        try {
+            return new HashSet<>(Files.readAllLines(dir.resolve(file)));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}

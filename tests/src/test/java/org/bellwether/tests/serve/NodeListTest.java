@@ -1,0 +1,170 @@
+package org.bellwether.tests.serve;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.bellwether.cli.Typed;
+import org.bellwether.disk.Folders;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.Machines;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Nodes that have only `BELLWETHER_NODES` and `BELLWETHER_SECRET`, each in a network namespace.
+@Tag("integration")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class NodeListTest {
+    private static final String PASSWORD = "a-password";
+
+    private final String secret = newSecret();
+    private Machines machines;
+
+    private static String newSecret() { return Typed.run(0, "ca", "secret").strip(); }
+
+    @BeforeEach
+    void createNetwork(@TempDir Path dir) throws Exception { machines = new Machines(dir, 3); }
+
+    @AfterEach
+    void stopNodes() { if (machines != null) machines.close(); }
+
+    private BellProcess start(int machine, String variables) throws IOException {
+        return machines.start(machine,
+                "BELLWETHER_DRAIN=0s " + variables + " bell redis-server --requirepass " + PASSWORD
+                        + " --appendonly yes --dir "
+                        + Files.createDirectories(machines.folder(machine)));
+    }
+
+    /// Each node has the list in another order.
+    private BellProcess startListed(int machine, String ownSecret) throws IOException {
+        var hosts = IntStream.range(0, 3).mapToObj(i -> Machines.address((machine + i) % 3 + 1))
+                .toList();
+        return start(machine, ownSecret + " BELLWETHER_NODES=" + String.join(",", hosts));
+    }
+
+    private void saveWithRedis(int machine, String key) throws IOException {
+        Files.writeString(
+                Files.createDirectories(machines.folder(machine)).resolve("appendonly.aof"),
+                "*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$1\r\n1\r\n".formatted(key.length(), key));
+    }
+
+    private String ask(int machine, String command) throws Exception {
+        return machines.shell(machine, """
+                exec 3<>/dev/tcp/127.0.0.1/6379 || exit 0
+                printf 'AUTH %s\\n%s\\n' >&3; head -2 <&3 | tail -1""".formatted(PASSWORD,
+                command));
+    }
+
+    private BellProcess bell(int machine, String arguments) {
+        var process = machines.start(machine,
+                "BELLWETHER_DIR=" + machines.folder(machine) + "/bellwether bell " + arguments);
+        process.awaitExit();
+        return process;
+    }
+
+    private void awaitThreeVoters(int machine) {
+        Await.until("three voters",
+                () -> bell(machine, "status").text().contains("3 of 3 voters are up"));
+    }
+
+    private static void awaitText(BellProcess node, String text) {
+        Await.until(node::text, () -> node.text().contains(text));
+    }
+
+    private static void stop(BellProcess node) { node.signal("TERM"); node.awaitExit(); }
+
+    private void loseVolume(BellProcess node, int machine) throws IOException {
+        node.close();
+        Folders.delete(machines.folder(machine));
+    }
+
+    @Test
+    void oneNodeMayHaveRedissFiles_andALostMajorityWaitsForARecovery() throws Exception {
+        saveWithRedis(2, "kept");
+        saveWithRedis(3, "dropped");
+        var first = startListed(1, secret);
+        var second = startListed(2, secret);
+        var third = startListed(3, secret);
+        awaitText(second, "10.77.0.3:7401 has data, and so has this node");
+        awaitText(third, "10.77.0.2:7401 has data, and so has this node");
+        for (int machine = 1; machine <= 3; machine++)
+            assertTrue(ask(machine, "PING").contains("refused"));
+
+        loseVolume(third, 3);
+        third = startListed(3, secret);
+        List.of(first, second, third).forEach(node -> node.awaitLine("serving"));
+        awaitThreeVoters(3);
+        assertEquals(":2", ask(3, "INCR kept"));
+        assertEquals(":1", ask(3, "DBSIZE"));
+
+        loseVolume(first, 1);
+        loseVolume(second, 2);
+        first = startListed(1, secret);
+        startListed(2, secret);
+        awaitText(first, "run `bell recover` there");
+        stop(third);
+        assertEquals(0,
+                bell(3, "recover --force --dir " + machines.folder(3) + "/bellwether").awaitExit());
+        startListed(3, secret);
+        first.awaitLine("serving");
+        assertEquals(":3", ask(1, "INCR kept"));
+    }
+
+    @Test
+    void anExistingNodeAdoptsTheSecretOnce_andASingleWrongOneChangesNothing() throws Exception {
+        var third = start(3, "");
+        third.awaitLine("serving");
+        assertEquals(":1", ask(3, "INCR n"));
+        stop(third);
+        third = startListed(3, secret);
+        var first = startListed(1, secret);
+        var second = startListed(2, newSecret());
+        awaitText(third, "all nodes need the same secret");
+        second.close();
+        second = startListed(2, secret);
+        List.of(first, second, third).forEach(node -> node.awaitLine("serving"));
+        awaitThreeVoters(1);
+        assertEquals(":2", ask(1, "INCR n"));
+        assertFalse(third.text().contains(secret.substring(secret.length() - 20)));
+
+        var certificate = bell(3, "ca show").text();
+        stop(first);
+        first = startListed(1, newSecret());
+        awaitText(first, "has another secret");
+        assertEquals(certificate, bell(3, "ca show").text());
+
+        assertEquals(0, bell(3, "scale --keep 10.77.0.3").awaitExit());
+        assertEquals(0, bell(3, "ca rotate").awaitExit());
+        stop(third);
+        third = startListed(3, secret);
+        awaitText(third, "its secret is not the cluster's");
+        assertFalse(bell(3, "ca show").text().contains(certificate));
+
+        stop(third);
+        machines.shell(3, "ip addr flush eth0");
+        start(3, "").awaitLine("serving");
+        assertEquals(":3", ask(3, "INCR n"));
+    }
+
+    @Test
+    void aPasswordIsNoSecret() throws IOException {
+        for (var wrong : List.of("", "hunter2.hunter2",
+                secret.substring(secret.indexOf('=') + 1, secret.length() - 8))) {
+            var node = startListed(1, "BELLWETHER_SECRET=" + wrong);
+            assertEquals(2, node.awaitExit());
+            assertTrue(node.text().contains("`bell ca secret`") && !node.text().contains("hunter2"),
+                    node::text);
+        }
+    }
+}
