@@ -37,11 +37,28 @@ final class AuthenticatedHttp {
     /// Index of the first authorization that no node has refused.
     private final AtomicInteger acceptedLogin = new AtomicInteger();
 
-    /// @param timeout limit for a whole answer, or for the start of a stream
     AuthenticatedHttp(Credentials credentials, Duration timeout) {
+        this(credentials, timeout, connectTimeout(timeout));
+    }
+
+    /// @param timeout limit for a whole answer, or for the start of a stream
+    private AuthenticatedHttp(Credentials credentials, Duration timeout, Duration connectTimeout) {
         this.credentials = credentials;
         this.timeout = timeout;
-        this.http = NodeHttp.of(credentials.tls(), connectTimeout(timeout));
+        this.http = NodeHttp.of(credentials.tls(), connectTimeout);
+    }
+
+    /// Returns a client for these nodes. If they are one address, there is no next node to ask, so
+    /// the connection may take nearly all of the time. It must still time out first, because only
+    /// that proves that nothing was sent.
+    static AuthenticatedHttp forNodes(List<Address> nodes, Credentials credentials,
+            Duration timeout) {
+        boolean isSingle = nodes.size() == 1
+                && (credentials.checksNames() || HostNames.expand(nodes).size() == 1);
+        var most = timeout.minusSeconds(1);
+        return isSingle && most.compareTo(CONNECT_MIN) > 0
+                ? new AuthenticatedHttp(credentials, timeout, most)
+                : new AuthenticatedHttp(credentials, timeout);
     }
 
     /// Returns the limit for a connection with its TLS handshake, which can take seconds on a busy machine. It is only a

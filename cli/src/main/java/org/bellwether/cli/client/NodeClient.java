@@ -67,7 +67,8 @@ public final class NodeClient {
     /// @param hint added to the error if no node answers
     public NodeClient(List<Address> nodes, Duration timeout, Credentials credentials,
             Supplier<String> hint) {
-        this(nodes, timeout, new AuthenticatedHttp(credentials, timeout.plus(GRACE)), hint);
+        this(nodes, timeout, AuthenticatedHttp.forNodes(nodes, credentials, timeout.plus(GRACE)),
+                hint);
     }
 
     /// Returns a client that goes on to the next node after twice the timeout, however short that is.
@@ -215,6 +216,7 @@ public final class NodeClient {
         if (AuthenticatedHttp.isUntrusted(broken))
             return "cannot prove that it is of this cluster: " + broken.getMessage()
                     + "; --ca FILE names the cluster's ca.pem";
+        if (broken instanceof HttpConnectTimeoutException) return "cannot be reached in time";
         if (isUnreached(broken)) return "cannot be reached";
         if (broken instanceof HttpTimeoutException) return "did not answer in time";
         String why = String.valueOf(broken.getMessage());

@@ -25,6 +25,7 @@ import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.tls.ClientTls;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -93,6 +94,21 @@ class UnresponsiveNodeTest {
                 AuthenticatedHttp.connectTimeout(Duration.ofSeconds(7)));
         assertEquals(Duration.ofSeconds(15),
                 AuthenticatedHttp.connectTimeout(Duration.ofSeconds(60)));
+    }
+
+    /// The handshake never ends, and the client must still be waiting after the limit for one of
+    /// several nodes, which is a quarter of its timeout.
+    @Test
+    void theOnlyNodeGetsTheWholeTimeoutToConnect() throws IOException {
+        try (var mute = Mute.after("")) {
+            var client = new NodeClient(List.of(mute.address()), Duration.ofSeconds(4),
+                    Credentials.withoutLogin(ClientTls.recognising("0".repeat(64))));
+            long beganNanos = System.nanoTime();
+            var failed = assertThrows(Failure.class, () -> client.ask(Call.get("/v1/cluster")));
+            // A busy machine only makes this longer.
+            assertTrue(Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds() >= 4);
+            assertTrue(failed.toString().contains("in time"), failed::toString);
+        }
     }
 
     @Test
