@@ -40,6 +40,7 @@ import org.bellwether.cli.security.UserCommand;
 import org.bellwether.cli.serve.InitCommand;
 import org.bellwether.cli.serve.RehearseCommand;
 import org.bellwether.cli.serve.ServeCommand;
+import org.bellwether.cli.standin.BackToRedisCommand;
 import org.bellwether.cli.standin.RedisServerCommand;
 
 /// The commands of `bell` for one task, in the order of the help.
@@ -59,7 +60,7 @@ record CommandGroup(String heading, List<Class<?>> commands) {
                     UpgradeCommand.class, LeaseCommand.class),
             of("Secure the cluster", SecureCommand.class, UserCommand.class, InviteCommand.class,
                     CaCommand.class, AuditCommand.class),
-            of("Migrate", ImportCommand.class, ExportCommand.class),
+            of("Migrate", ImportCommand.class, ExportCommand.class, BackToRedisCommand.class),
             of("Back up and repair", BackupsCommand.class, BackupCommand.class,
                     RestoreCommand.class, VerifyCommand.class, CheckCommand.class,
                     RecoverCommand.class),

@@ -20,7 +20,10 @@ public final class DataFolders {
     /// @return null for a user without a home
     public static @Nullable Path ofNode(Map<String, String> variables) {
         var set = SavedText.value(variables.getOrDefault(VARIABLE, ""));
-        if (!set.isEmpty()) return Path.of(set);
+        if (!set.isEmpty()) {
+            var image = ImageVolumes.of(variables);
+            return image == null ? Path.of(set) : image.findNode(Path.of(set));
+        }
         if (isRoot()) return SYSTEM;
         var data = variables.getOrDefault("XDG_DATA_HOME", "");
         // Relative paths there are invalid, says the specification.

@@ -24,11 +24,20 @@ final class DirectiveReader {
     private static final String UTF_8_MARK = "\357\273\277";
 
     private final List<Directive> directives = new ArrayList<>();
+    private final String source;
+    private final int firstOption;
     private Path dir;
+    private boolean namesDir;
     private int files;
 
     /// @throws Failure if a file cannot be read, or the syntax is wrong
     DirectiveReader(List<String> arguments, Path workingDir) {
+        this(arguments, workingDir, "");
+    }
+
+    /// @param source precedes the number of an argument in errors
+    DirectiveReader(List<String> arguments, Path workingDir, String source) {
+        this.source = source;
         dir = workingDir;
         int first = 0;
         int end = arguments.size();
@@ -45,6 +54,7 @@ final class DirectiveReader {
                 end--;
             readFile(Path.of("/dev/stdin"));
         }
+        firstOption = directives.size();
         while (first < end)
             first = readOption(arguments.subList(0, end), first);
     }
@@ -53,13 +63,26 @@ final class DirectiveReader {
         return List.copyOf(directives);
     }
 
+    /// Returns the directives of the configuration file and of standard input.
+    List<Directive> ofFiles() {
+        return directives().subList(0, firstOption);
+    }
+
+    List<Directive> ofOptions() {
+        return directives().subList(firstOption, directives.size());
+    }
+
+    boolean namesDir() {
+        return namesDir;
+    }
+
     Path dir() {
         return dir;
     }
 
     /// Returns the index of the next option.
     private int readOption(List<String> arguments, int index) {
-        var origin = "argument " + (index + 1);
+        var origin = source + "argument " + (index + 1);
         var option = arguments.get(index);
         var line = option.startsWith("--") ? bytesOf(option.substring(2)) : "";
         var words = new ArrayList<>(new ConfigLine(line, origin).words());
@@ -89,7 +112,8 @@ final class DirectiveReader {
         }
     }
 
-    private static String contentOf(Path file) {
+    /// Returns one character for each byte.
+    static String contentOf(Path file) {
         try (var in = Files.newInputStream(file)) {
             var content = in.readNBytes(FILE_BYTES_MAX + 1);
             if (content.length > FILE_BYTES_MAX)
@@ -111,6 +135,7 @@ final class DirectiveReader {
         switch (directive.name()) {
             case "include" -> includedBy(directive).forEach(this::readFile);
             case "dir" -> {
+                namesDir = true;
                 dir = dir.resolve(directive.path());
                 if (!Files.isDirectory(dir)) throw directive.refusal(dir + " is not a directory");
             }

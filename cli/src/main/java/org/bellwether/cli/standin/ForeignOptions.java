@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Redis's own machinery, and those that leave a missing feature turned off.
 final class ForeignOptions {
     private static final String USERS = "use requirepass, or create users with `bell user add`";
-    private static final String NODES = "to add this node to a cluster, set BELLWETHER_JOIN";
+    private static final String NODES = "to run several nodes, set BELLWETHER_NODES";
     private static final String TCP = "clients must connect by TCP";
 
     private static final List<MissingFeature> MISSING = List.of(

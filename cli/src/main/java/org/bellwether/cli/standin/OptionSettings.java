@@ -15,6 +15,7 @@ import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
+import org.bellwether.cli.options.DropInOption;
 import org.bellwether.server.folder.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,11 +47,11 @@ final class OptionSettings {
     void apply(KeyValueClient store, boolean isAlone) throws IOException {
         var before = read();
         var changes = new EnumMap<Setting, String>(Setting.class);
-        before.keySet().forEach(setting -> changes.put(setting, setting.defaultValue()));
+        before.keySet().forEach(setting -> changes.put(setting, defaultOf(setting)));
         changes.putAll(wanted);
         var pending = new EnumMap<Setting, String>(Setting.class);
         changes.forEach((setting, value) -> pending.put(setting,
-                value.equals(before.getOrDefault(setting, setting.defaultValue()))
+                value.equals(before.getOrDefault(setting, defaultOf(setting)))
                         ? value
                         : UNKNOWN));
         if (!isAlone) changes.keySet().removeIf(setting -> !UNKNOWN.equals(pending.get(setting)));
@@ -65,6 +66,10 @@ final class OptionSettings {
         }
         log.warn("these options take effect once the cluster accepts writes: {}",
                 changes.keySet().stream().map(Setting::word).toList());
+    }
+
+    private static String defaultOf(Setting setting) {
+        return DropInOption.SETTINGS.get(setting);
     }
 
     private void write(KeyValueClient store, SettingsEdit edit) {

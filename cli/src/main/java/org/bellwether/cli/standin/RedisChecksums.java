@@ -12,6 +12,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bellwether.server.folder.AtomicFile;
 
 /// Identifies Redis's files by their names and contents. A copy of a volume has other times, and
@@ -51,9 +52,23 @@ record RedisChecksums(List<String> lines) {
                 (String.join("\n", lines) + "\n").getBytes(UTF_8));
     }
 
+    /// Returns checksums that accept the files of both.
+    RedisChecksums and(RedisChecksums others) {
+        return new RedisChecksums(
+                Stream.concat(lines.stream(), others.lines.stream()).distinct().toList());
+    }
+
+    List<String> names() {
+        return lines.stream().map(RedisChecksums::nameIn).toList();
+    }
+
     /// Returns the names of the files that have changed or appeared.
     List<String> changedSince(RedisChecksums earlier) {
         return lines.stream().filter(line -> !earlier.lines.contains(line))
-                .map(line -> line.split(SEPARATOR, 2)[1]).toList();
+                .map(RedisChecksums::nameIn).toList();
+    }
+
+    private static String nameIn(String line) {
+        return line.replaceFirst(".*?" + SEPARATOR, "");
     }
 }

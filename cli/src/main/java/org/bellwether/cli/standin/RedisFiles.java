@@ -23,6 +23,29 @@ record RedisFiles(Path dir, String dbfilename, boolean appendonly, String append
             .compile("REDIS[0-9]{4}|VALKEY[0-9]{3}|\\*2\r\n\\$6\r\nSELECT|#TS:[0-9]");
     private static final int HEADER_BYTES = 16;
 
+    /// Returns the files of a Redis without options.
+    static RedisFiles usualIn(Path dir) {
+        return new RedisFiles(dir, "dump.rdb", false, "appendonly.aof", "appendonlydir", true);
+    }
+
+    /// Returns the files of the same names in another directory.
+    RedisFiles in(Path other) {
+        return new RedisFiles(other, dbfilename, appendonly, appendfilename, appenddirname,
+                aofLoadTruncated);
+    }
+
+    boolean hasAof() {
+        return mayExist(aofDirectory()) || mayExist(dir.resolve(appendfilename));
+    }
+
+    /// Whether there are files, and Redis 7 or Valkey has written none of them.
+    boolean areOlderThanRedis7() throws IOException {
+        if (mayExist(aofDirectory()) || named().isEmpty()) return false;
+        for (var file : named())
+            if (headerOf(file).matches("(?s)(REDIS00[1-9]|VALKEY).*")) return false;
+        return true;
+    }
+
     /// Returns the RDB file, the manifest or the single AOF that Redis would load; null if Redis
     /// would start empty. With `appendonly yes`, Redis never falls back on the RDB file.
     @Nullable
@@ -69,9 +92,12 @@ record RedisFiles(Path dir, String dbfilename, boolean appendonly, String append
         // Redis was killed while it wrote such a file.
         if (nameOf(file).startsWith("temp-")) return false;
         if (USUAL_NAME.matcher(nameOf(file)).matches()) return true;
-        if (!Files.isReadable(file)) return false;
+        return Files.isReadable(file) && HEADER.matcher(headerOf(file)).lookingAt();
+    }
+
+    private static String headerOf(Path file) throws IOException {
         try (var in = Files.newInputStream(file)) {
-            return HEADER.matcher(new String(in.readNBytes(HEADER_BYTES), ISO_8859_1)).lookingAt();
+            return new String(in.readNBytes(HEADER_BYTES), ISO_8859_1);
         }
     }
 

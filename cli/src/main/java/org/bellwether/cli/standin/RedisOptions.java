@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Setting;
+import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.PasswordHash;
@@ -25,6 +26,7 @@ final class RedisOptions {
             Setting.SLOWLOG_LOG_SLOWER_THAN, Setting.SLOWLOG_MAX_LEN, Setting.TIMEOUT);
 
     private final Path dir;
+    private final List<String> ignoredSettings;
     private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
     private final Map<String, Directive> ignored = new TreeMap<>();
     private final List<Directive> users = new ArrayList<>();
@@ -38,11 +40,14 @@ final class RedisOptions {
     private String appenddirname = "appendonlydir";
     private boolean aofLoadTruncated = true;
 
+    /// @param ignoredSettings see [StartRecord]
     /// @throws Failure if an option is invalid, or cannot be honoured and must not be ignored
-    RedisOptions(DirectiveReader reader, boolean protectedByDefault) {
-        dir = reader.dir();
+    RedisOptions(List<Directive> directives, Path dir, boolean protectedByDefault,
+            List<String> ignoredSettings) {
+        this.dir = dir;
+        this.ignoredSettings = ignoredSettings;
         protectedMode = protectedByDefault;
-        reader.directives().forEach(this::apply);
+        directives.forEach(this::apply);
         users.stream().filter(user -> !restatesPassword(user))
                 .forEach(ForeignOptions::requireHarmless);
         ignored.values().forEach(ForeignOptions::requireHarmless);
@@ -105,8 +110,16 @@ final class RedisOptions {
         throw directive.refusal("expected a file name without a directory");
     }
 
+    void disableFlushdb() {
+        settings.put(Setting.ALLOW_FLUSHDB, "no");
+    }
+
+    StartRecord startRecord() {
+        return new StartRecord(files(), ignoredSettings);
+    }
+
     Path nodeDir() {
-        return dir.resolve("bellwether");
+        return dir.resolve(ImageVolumes.NODE);
     }
 
     RedisFiles files() {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Stack;
 import org.bellwether.api.Address;
 import org.bellwether.cli.serve.OptionSources;
@@ -23,15 +22,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "redis-server", preprocessor = RedisServerCommand.Verbatim.class,
         description = {"Runs one node with the options of redis-server.",
-                "Its data is in the subdirectory `bellwether` of Redis's `dir`. The first start imports Redis's files. Options of `bell serve` come from their environment variables."})
+                "Its data is in the subdirectory `bellwether` of Redis's `dir`. The first start imports Redis's files. It also follows the variables of Bitnami's and Valkey's images, such as REDIS_PASSWORD. Options of `bell serve` come from their environment variables."})
 public final class RedisServerCommand implements Runnable {
-    /// Redis's official image is built with another default than Redis itself.
-    private static final String PROTECTED_MODE_DEFAULT = "BELLWETHER_PROTECTED_MODE_DEFAULT";
-    /// An empty `requirepass` is no consent, because Compose passes that for an unset variable.
-    private static final String ALLOW_EMPTY_PASSWORD = "BELLWETHER_ALLOW_EMPTY_PASSWORD";
     static final String PASSWORD_NEEDED = "without a password, this node would open all keys of its"
             + " cluster. Set requirepass on every node, or, to start without it, set "
-            + ALLOW_EMPTY_PASSWORD + "=yes";
+            + ServiceOptions.ALLOW_EMPTY_PASSWORD + "=yes";
 
     @Parameters(paramLabel = "ARGUMENT",
             description = "An optional redis.conf, followed by options such as --requirepass PASSWORD.")
@@ -56,19 +51,22 @@ public final class RedisServerCommand implements Runnable {
                     + BuildVersion.number());
             return;
         }
+        // The first logger fixes the level, and is created before the node starts.
+        System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "info");
         var variables = new HashMap<>(System.getenv());
         variables.values().removeIf(value -> SavedText.value(value).isEmpty());
-        var mode = Objects.requireNonNullElse(variables.remove(PROTECTED_MODE_DEFAULT), "yes");
-        var options = new RedisOptions(new DirectiveReader(arguments, Path.of("").toAbsolutePath()),
-                !SavedText.keyword(mode).equals("no"));
+        var service = new ServiceOptions(variables, Path.of("").toAbsolutePath(),
+                warning -> System.err.println("bell: warning: " + warning));
+        var options = service.read(arguments);
+        ServiceOptions.VARIABLES.forEach(variables::remove);
         var reach = options.reach();
         var resp = new Address(reach.host().getHostAddress(), options.port());
-        var consent = Objects.requireNonNullElse(variables.remove(ALLOW_EMPTY_PASSWORD), "no");
         var serve = serveArguments(options, resp, variables);
         boolean mayHavePeers = options.password() != null || has(serve, "--resp-password-file")
-                || List.of("yes", "true").contains(SavedText.keyword(consent));
+                || service.allowsEmptyPassword();
         if (!mayHavePeers && (joins(serve) || has(serve, "--listen")))
             throw new Failure(Exit.USAGE, PASSWORD_NEEDED);
+        options.startRecord().save();
         ServeCommand.parse(serve).run(new StandInSteps(options, reach, mayHavePeers));
     }
 

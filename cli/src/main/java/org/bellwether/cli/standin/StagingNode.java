@@ -17,20 +17,29 @@ import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.SavedData;
 import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.Printable;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.Server;
+import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.AccessFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a new node only for an import. It listens on random loopback ports, so neither applications
-/// nor health checks find it. It advertises its later addresses, so its membership stays as it is.
+/// Runs a node only for an import or an export. It listens on random loopback ports, so neither
+/// applications nor health checks find it. It advertises its usual addresses, so its membership
+/// stays as it is.
 final class StagingNode {
     private static final String LOOPBACK = "127.0.0.1";
+
+    /// Work on the node's Redis port.
+    @FunctionalInterface
+    interface PortTask<T> {
+        T run(Endpoint node) throws IOException;
+    }
 
     private StagingNode() {}
 
@@ -40,30 +49,46 @@ final class StagingNode {
     /// @throws ImportException if the data cannot be imported
     static void load(SavedData data, Path dir, ServerConfig later)
             throws StartException, IOException {
+        var _ = run(later.withDir(dir), later.withAnyAddress().newNodeAddresses(), node -> {
+            var options = new ImportOptions(List.of(node), List.of(), false, false, dir);
+            FileImport.load(data, false, false, options, new ImportLog());
+            return data;
+        });
+    }
+
+    /// Returns the task's result when the node has stopped.
+    ///
+    /// @param usual has the node's directory, storage engine, memory and placement
+    static <T> T run(ServerConfig usual, PublicAddresses advertised, PortTask<T> task)
+            throws StartException, IOException {
         var resp = freeAddress();
-        var halted = new CompletableFuture<Void>();
-        try (var _ = Server.start(config(dir, resp, later), halted::completeExceptionally)) {
-            var options = new ImportOptions(List.of(endpoint(dir, resp)), List.of(), false, false,
-                    dir);
-            // An import waits for a halted node without end, so it has a thread of its own.
-            var loaded = CompletableFuture.runAsync(
-                    () -> FileImport.load(data, false, false, options, new ImportLog()),
-                    Thread.ofPlatform().daemon().name("import")::start);
-            CompletableFuture.anyOf(halted, loaded).join();
+        var result = new CompletableFuture<T>();
+        try (var _ = Server.start(config(usual, advertised, resp), result::completeExceptionally)) {
+            var node = endpoint(usual.dir(), resp);
+            // A task may wait for a halted node without end, so it has a thread of its own.
+            return result.completeAsync(() -> {
+                try {
+                    return task.run(node);
+                } catch (IOException failed) {
+                    throw new CompletionException(failed);
+                }
+            }, Thread.ofPlatform().daemon().name("staging")::start).join();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof ImportException refused) throw refused;
+            if (failed.getCause() instanceof Failure refused) throw refused;
+            if (failed.getCause() instanceof IOException broken) throw broken;
             throw new IOException(failed.getCause());
         }
     }
 
-    private static ServerConfig config(Path dir, Address resp, ServerConfig later)
-            throws StartException {
-        var advertised = later.withAnyAddress().newNodeAddresses();
+    private static ServerConfig config(ServerConfig usual, PublicAddresses advertised,
+            Address resp) {
         var noPort = new Address(LOOPBACK, 0);
-        return new ServerConfig(dir, noPort, noPort, false)
+        return new ServerConfig(usual.dir(), noPort, noPort, false)
                 .withAdvertised(advertised.http(), advertised.peer())
                 .withResp(resp, advertised.resp().standalone(), Consistency.LINEARIZABLE, null)
-                .withStorage(later.storage()).withMemory(later.memory());
+                .withStorage(usual.storage()).withMemory(usual.memory())
+                .withPlacement(usual.placement());
     }
 
     private static Address freeAddress() throws IOException {

@@ -28,7 +28,7 @@ class RedisConfTest {
     Path dir;
 
     private RedisOptions parse(String... arguments) {
-        return new RedisOptions(new DirectiveReader(List.of(arguments), dir), true);
+        return new ServiceOptions(Map.of(), dir, _ -> {}).read(List.of(arguments));
     }
 
     private String save(String name, String content) throws IOException {

@@ -101,7 +101,7 @@ class DropInImageTest {
         assertEquals(-1, Files.mismatch(original, dump));
 
         assertEquals("OK", ask(1, "set written later"));
-        goBack(redis);
+        goBack(redis, volume(1));
         assertEquals("200001\nlater", runRedis("", "dbsize", "get written"));
     }
 
@@ -123,8 +123,47 @@ class DropInImageTest {
                 "sh", "-c", "redis-server --appendonly yes --requirepass \"$PASSWORD\"");
         redis.awaitShell("redis-cli -a \"$PASSWORD\" ping | grep -q PONG");
         assertEquals("waiting", ask(1, LOGIN + "getset job done"));
-        goBack(redis);
+        goBack(redis, volume(1), "--read-only", "--memory=512");
         assertEquals("done", runRedis("--appendonly yes", "get job"));
+    }
+
+    @Test
+    void bitnamisServiceKeepsItsVolume_itsPassword_andItsUser_andGoesBack() throws Exception {
+        runRedis("--appendonly yes", "set job outdated", "save", "set job waiting");
+        var volume = "--volume=" + machines.folder(1) + ":/bitnami/redis/data";
+        var service = List.of(volume, "--env=REDIS_PASSWORD=secret",
+                "--env=REDIS_DISABLE_COMMANDS=FLUSHDB,FLUSHALL");
+        var first = startHealthy(1, service);
+        assertEquals("waiting", ask(1, LOGIN + "getset job done"));
+        first.kill();
+
+        var redis = startHealthy(1, service, "/opt/bitnami/scripts/redis/run.sh", "--hz", "5");
+        assertEquals("1001", redis.shell(USER_OF_NODE));
+        assertContains("NOAUTH", ask(1, "get job"));
+        assertContains("ERR", ask(1, LOGIN + "flushdb"));
+        assertContains("done", redis.shell("bell get job"));
+        goBack(redis, volume);
+        assertEquals(1001,
+                Files.getAttribute(machines.folder(1).resolve("appendonly.aof"), "unix:uid"));
+        assertEquals("done", runRedis("--appendonly yes", "get job"));
+    }
+
+    @Test
+    void anEmptyBindMountAboveBitnamisDirectoryGetsTheData() throws Exception {
+        var volume = Files.createDirectories(machines.folder(1));
+        var redis = startHealthy(1, List.of("--volume=" + volume + ":/bitnami"), "/run.sh");
+        assertEquals("1001", redis.shell(USER_OF_NODE));
+        assertTrue(Files.exists(volume.resolve("redis/data/bellwether/log")), redis::log);
+    }
+
+    @Test
+    void netboxAndPenpotHaveValkeysProgramsAndFlags() throws Exception {
+        var valkey = start(1,
+                List.of(volume(1), "--env=REDIS_PASSWORD=secret",
+                        "--env=VALKEY_EXTRA_FLAGS=--maxmemory 128mb"),
+                "sh", "-c", "valkey-server --appendonly yes --requirepass $REDIS_PASSWORD");
+        valkey.awaitShell("[ $(valkey-cli --pass \"$REDIS_PASSWORD\" ping) = PONG ]");
+        assertEquals("maxmemory\n134217728", ask(1, LOGIN + "config get maxmemory"));
     }
 
     @Test
@@ -136,8 +175,7 @@ class DropInImageTest {
         var redis = startHealthy(1, List.of("--volume=" + data + ":/var/lib/redis",
                 "--volume=" + file + ":/data/redis.conf:ro"), "/data/redis.conf");
         assertEquals("OK", redis.shell("redis-cli set job waiting"));
-        assertContains("waiting",
-                redis.shell("BELLWETHER_DIR=/var/lib/redis/bellwether bell get job"));
+        assertContains("waiting", redis.shell("bell get job"));
         assertContains("Connection refused", ask(1, "get job || true"));
     }
 
@@ -180,13 +218,9 @@ class DropInImageTest {
         assertFalse(replies.contains("waiting"), replies);
     }
 
-    /// Leaves the volume as the manual's way back to Redis does.
-    private void goBack(DropInContainer redis) throws IOException {
-        redis.shell("bell export export.rdb");
+    private void goBack(DropInContainer redis, String... options) {
         redis.stop();
-        var page = Files.readString(Path.of("../docs/coming-from-redis.md"));
-        var script = page.replaceFirst("(?s).*compose run --rm redis sh -c '([^']*)'.*", "$1");
-        var move = start(1, List.of(volume(1)), "sh", "-c", script);
+        var move = start(1, List.of(options), "bell", "back-to-redis");
         assertEquals(0, move.awaitExit(), move::log);
     }
 

@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.cli.Typed;
+import org.bellwether.resp.NeedsRedis;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Machines;
@@ -107,6 +111,68 @@ class RedisServerCommandTest {
             assertFalse(node.isAlive(), node::text);
             assertNotEquals(0, node.awaitExit());
             assertTrue(node.text().contains(NO_PASSWORD), node::text);
+        }
+    }
+
+    @Test
+    void variablesAreFollowed_exceptByANodeThatRanWithoutThem() throws IOException {
+        var variables = List.of("REDIS_PASSWORD=" + PASSWORD, "REDIS_DISABLE_COMMANDS=FLUSHDB");
+        try (var node = start(port, variables); var client = connect(node, port)) {
+            assertThrows(JedisDataException.class, () -> client.get("k"));
+            client.auth(PASSWORD);
+            client.set("k", "v");
+            assertThrows(JedisDataException.class, client::flushDB);
+        }
+        // Release 0.4.0 writes no such file.
+        Files.deleteIfExists(dir.resolve("n" + port + "/redis-server.applied"));
+        Files.deleteIfExists(dir.resolve("n" + port + "/bellwether/redis-server.applied"));
+        try (var node = start(port, variables); var client = connect(node, port)) {
+            assertEquals("v", client.get("k"));
+            client.flushDB();
+            assertTrue(node.text().contains("REDIS_PASSWORD, REDIS_DISABLE"), node::text);
+        }
+    }
+
+    @Test
+    @NeedsRedis
+    void aKilledNodeGoesBackToRedis_withItsLastWritesAndItsUnconfirmedPop() throws IOException {
+        var volume = dir.resolve("n" + port);
+        // The service's address is missing in the container of `docker compose run`.
+        try (var node = start(port, List.of("BELLWETHER_ADVERTISE_PEER=127.0.0.2:" + (port + 2)));
+                var client = connect(node, port)) {
+            client.set("order", "old");
+            Typed.run(0, "export", volume.resolve("export.rdb").toString(), "--node", http);
+            assertTrue(Typed.run(2, "back-to-redis", "--dir", volume.toString())
+                    .contains("stop it first"));
+            client.set("order", "latest");
+            client.functionLoad(
+                    "#!lua name=app\nredis.register_function('f', function() return 7 end)");
+            client.rpush("jobs", "x".repeat(4_000_000));
+            killDuringPop(node, client);
+        }
+        Typed.run(0, "back-to-redis", "--dir", volume.toString());
+        for (var appendonly : List.of("no", "yes")) {
+            try (var redis = BellProcess.startAs(List.of("redis-server"), "--bind", "127.0.0.1",
+                    "--port", "" + port, "--dir", volume.toString(), "--appendonly", appendonly)) {
+                Await.until(redis::text, () -> redis.text().contains("Ready to accept"));
+                try (var client = new Jedis("127.0.0.1", port, Await.TIMEOUT_MILLIS)) {
+                    assertEquals("latest", client.get("order"));
+                    assertEquals(7L, client.fcall("f", List.of(), List.of()));
+                    assertEquals(1, client.llen("jobs"));
+                }
+            }
+        }
+    }
+
+    /// The worker reads nothing, so its large job cannot be sent completely, or confirmed.
+    private void killDuringPop(BellProcess node, Jedis client) throws IOException {
+        try (var worker = new Socket()) {
+            worker.setReceiveBufferSize(1024);
+            worker.connect(new InetSocketAddress("127.0.0.1", port));
+            worker.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.UTF_8));
+            Await.until(node::text, () -> client.llen("jobs") == 0);
+            node.signal("KILL");
+            node.awaitExit();
         }
     }
 

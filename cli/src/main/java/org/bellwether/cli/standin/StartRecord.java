@@ -1,0 +1,66 @@
+package org.bellwether.cli.standin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.cli.options.ImageVolumes;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.folder.DataFolder;
+import org.jspecify.annotations.Nullable;
+
+/// What a start of `bell redis-server` leaves for the next one, and for `bell back-to-redis`.
+///
+/// A node without this file is of release 0.4.0. So that a crash cannot make a new node look like
+/// that, the file is written first, and waits beside the node's directory until the node exists.
+/// Its lines are `dbfilename`, `appendfilename`, `appenddirname`, and then the ignored settings.
+///
+/// @param ignored the names of the [ImageSettings] that the node has never followed
+record StartRecord(RedisFiles files, List<String> ignored) {
+    private static final int FILE_NAMES = 3;
+
+    /// @param dir Redis's directory
+    /// @return null if there is none
+    static @Nullable StartRecord readIn(Path dir) throws IOException {
+        var file = Files.exists(inNode(dir)) ? inNode(dir) : besideNode(dir);
+        if (!Files.exists(file)) return null;
+        var lines = Files.readAllLines(file);
+        if (lines.size() < FILE_NAMES) throw new IOException(file + " is truncated");
+        return new StartRecord(
+                new RedisFiles(dir, lines.get(0), false, lines.get(1), lines.get(2), true),
+                lines.subList(FILE_NAMES, lines.size()));
+    }
+
+    /// Takes no lock, so it also answers for a running node.
+    static boolean hasNode(Path dir) {
+        return Files.exists(dir.resolve(ImageVolumes.NODE).resolve(DataFolder.LOG));
+    }
+
+    /// Only warns of a failure, so that a node restarts on a full disk.
+    void save() {
+        var dir = files.dir();
+        var file = hasNode(dir) ? inNode(dir) : besideNode(dir);
+        var text = new StringBuilder();
+        for (var name : List.of(files.dbfilename(), files.appendfilename(), files.appenddirname()))
+            text.append(name).append('\n');
+        ignored.forEach(name -> text.append(name).append('\n'));
+        try {
+            if (Files.notExists(file) || !Files.readString(file).contentEquals(text))
+                AtomicFile.replace(file, text.toString().getBytes(UTF_8));
+            if (file.equals(inNode(dir))) Files.deleteIfExists(besideNode(dir));
+        } catch (IOException failed) {
+            System.err.println("bell: cannot write " + file + ": " + FailureReason.of(failed));
+        }
+    }
+
+    private static Path inNode(Path dir) {
+        return dir.resolve(ImageVolumes.NODE).resolve(ImageVolumes.START_RECORD);
+    }
+
+    private static Path besideNode(Path dir) {
+        return dir.resolve(ImageVolumes.START_RECORD);
+    }
+}
