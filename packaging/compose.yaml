@@ -12,8 +12,7 @@ x-container: &container
   restart: "no"
   stop_grace_period: 30s
   read_only: true
-  # Netty and RocksDB unpack native code there.
-  tmpfs: ["/tmp:exec"]
+  tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges"]
   mem_limit: 1g

@@ -231,7 +231,7 @@ spec:
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
       volumes:
-        # Netty and RocksDB unpack native code there.
+        # The JVM writes there, and older images unpack native code there.
         - name: tmp
           emptyDir: {}
         - name: config

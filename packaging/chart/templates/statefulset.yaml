@@ -144,7 +144,7 @@
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         {{- with .Values.extraContainers }}{{ toYaml . | nindent 8 }}{{ end }}
       volumes:
-        # Netty and RocksDB unpack native code there.
+        # The JVM writes there, and older images unpack native code there.
         - name: tmp
           emptyDir: {}
         - name: config

@@ -12,7 +12,7 @@ import org.rocksdb.util.Environment;
 /// Loads RocksDB's native library, which must be a file in a folder that allows execution. By default, RocksDB
 /// unpacks 15 MB into the temporary folder under a new name for every process, and a killed process leaves the file
 /// there. Therefore the library is kept in the folder of the tables under a fixed name; the temporary folder is the
-/// fallback.
+/// fallback. The images have the library in their Java runtime, where RocksDB looks first.
 public final class NativeLibrary {
     private static final String FOLDER = "native";
     private static boolean loaded;
