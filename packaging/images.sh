@@ -79,14 +79,14 @@ collect_server_files() { # DIRECTORY
 # Compose files call the programs by their paths in the images of Redis, Valkey and Bitnami.
 link_other_names() { # TREE
   local bin=/usr/local/bin product scripts
+  install -m 755 "$here/drop-in/run.sh" "$1/"
   ln -s redis-server "$1$bin/valkey-server"
   ln -s redis-server "$1$bin/redis-stack-server"
   for product in redis valkey; do
-    mkdir -p "$1"/opt/bitnami/{,scripts/}"$product"
+    scripts="$1/opt/bitnami/scripts/$product"
+    mkdir -p "$scripts" "$1/opt/bitnami/$product"
     ln -s "$bin" "$1/opt/bitnami/$product/bin"
     ln -s /usr/bin/redis-cli "$1$bin/$product-cli"
-  done
-  for scripts in "$1" "$1"/opt/bitnami/scripts/*; do
     ln -s "$bin/redis-server" "$scripts/run.sh"
     ln -s "$bin/docker-entrypoint.sh" "$scripts/entrypoint.sh"
   done
