@@ -10,9 +10,8 @@
 ARG BASE=docker.io/library/debian:13-slim
 
 FROM ${BASE} AS build
-# jlink needs binutils.
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-    binutils ca-certificates maven openjdk-25-jdk-headless
+    ca-certificates maven openjdk-25-jdk-headless
 COPY . /source
 # The lists of a cached layer may name packages that have left the archive.
 RUN apt-get update && PACKAGES=/images /source/packaging/build image-files
