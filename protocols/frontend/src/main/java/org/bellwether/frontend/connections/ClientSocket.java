@@ -1,7 +1,9 @@
 package org.bellwether.frontend.connections;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOutboundInvoker;
 import io.netty.channel.EventLoop;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.AttributeKey;
@@ -10,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A client's socket, as its connection on the node's loop uses it. The socket may belong to one of the
@@ -60,6 +63,15 @@ public final class ClientSocket {
     /// Runs a task on the node's loop when an operation of the socket has ended.
     public void whenDone(ChannelFuture operation, Runnable task) {
         operation.addListener(_ -> onNodeLoop(task));
+    }
+
+    /// Writes and flushes. The node's loop learns of the result before it gets the client's next
+    /// request, which could overtake a listener that is added after the write.
+    public ChannelFuture send(ChannelOutboundInvoker out, ByteBuf bytes,
+            Consumer<ChannelFuture> onDone) {
+        var write = out.newPromise();
+        whenDone(write, () -> onDone.accept(write));
+        return out.writeAndFlush(bytes, write);
     }
 
     /// Runs a task on the node's loop.

@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -270,12 +271,12 @@ final class ConnectionPops {
         return !written.isEmpty();
     }
 
-    /// Called when the buffer goes to the socket.
-    void onSending(ChannelFuture write) {
-        if (written.isEmpty()) return;
+    /// Sends the connection's buffer, and reports the result for the pops in it.
+    ChannelFuture send(ByteBuf replies) {
+        if (written.isEmpty()) return connection.context().writeAndFlush(replies);
         var sending = List.copyOf(written);
         written.clear();
-        connection.socket().whenDone(write, () -> sending
+        return connection.socket().send(connection.context(), replies, write -> sending
                 .forEach(write.isSuccess() ? TrackedPop::sent : TrackedPop::abandon));
     }
 

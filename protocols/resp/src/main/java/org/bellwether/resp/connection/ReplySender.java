@@ -138,15 +138,13 @@ final class ReplySender {
             if (replies != null) replies.release();
         } else if (isLast) {
             hasSentLast = true;
-            var sent = ctx.writeAndFlush(replies == null ? Unpooled.EMPTY_BUFFER : replies);
-            connection.pops().onSending(sent);
+            var sent = connection.pops().send(replies == null ? Unpooled.EMPTY_BUFFER : replies);
             connection.socket().whenDone(sent, () -> gracefulClose.start(ctx.channel(), sent));
         } else if (replies != null && replies.readableBytes() > RECOUNTED_BYTES) {
-            var sent = ctx.writeAndFlush(replies);
-            connection.pops().onSending(sent);
+            var sent = connection.pops().send(replies);
             connection.socket().whenDone(sent, connection::activate);
         } else if (replies != null && connection.pops().hasWritten()) {
-            connection.pops().onSending(ctx.writeAndFlush(replies));
+            var _ = connection.pops().send(replies);
         } else if (replies != null) {
             var _ = ctx.writeAndFlush(replies, ctx.voidPromise());
         }
