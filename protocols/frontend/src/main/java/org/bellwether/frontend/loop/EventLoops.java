@@ -33,6 +33,7 @@ import org.bellwether.frontend.connections.SocketLoops;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Threads that each run an event loop, and the kind of socket that they support.
 public final class EventLoops implements AutoCloseable {
@@ -199,11 +200,16 @@ public final class EventLoops implements AutoCloseable {
     }
 
     private static Kind fastest() {
-        for (var kind : Kind.values()) {
+        for (var kind : List.of(Kind.IO_URING, Kind.EPOLL)) {
             var whyNot = kind.unavailabilityCause();
             if (whyNot == null) return kind;
             log.debug("{} event loops are not available: {}", label(kind), whyNot.toString());
         }
+        // On other systems, the operator can do nothing about it.
+        log.atLevel("Linux".equals(System.getProperty("os.name")) ? Level.WARN : Level.INFO)
+                .log("Using Java NIO, so links between nodes can take minutes to recover from a"
+                        + " network outage. epoll is not available: {}",
+                        String.valueOf(Kind.EPOLL.unavailabilityCause()));
         return Kind.NIO;
     }
 
