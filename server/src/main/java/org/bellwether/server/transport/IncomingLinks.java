@@ -76,6 +76,10 @@ final class IncomingLinks {
             }
     }
 
+    boolean isEmpty() {
+        return links.isEmpty();
+    }
+
     boolean isCurrent(NodeId peer) {
         var link = links.get(peer);
         return link != null && link.security.fit() == LinkFit.CURRENT;

@@ -53,6 +53,8 @@ public final class NettyTransport implements Transport {
     private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(5);
 
     private static final long LINK_CHECK_MILLIS = 200;
+    /// Without links, frequent checks would only wake an idle node.
+    private static final long IDLE_CHECK_MILLIS = 1000;
     private static final byte[] PLAIN_REFUSED = HandshakeReply.refused("this cluster requires TLS")
             .encode();
 
@@ -202,7 +204,9 @@ public final class NettyTransport implements Transport {
                 link.renew();
             }
         }
-        var _ = loop.schedule(this::checkLinks, LINK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        boolean isAlone = outgoing.isEmpty() && incoming.isEmpty();
+        var _ = loop.schedule(this::checkLinks, isAlone ? IDLE_CHECK_MILLIS : LINK_CHECK_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     /// Whether both links with this peer are open, and have certificates of the newest authority.
