@@ -9,9 +9,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
@@ -51,6 +52,7 @@ final class OutgoingLink {
 
     /// A node is a member before its process has opened the port.
     private static final Duration JOIN_MAX = Duration.ofMinutes(1);
+    private static final int LAST_ERRORS_MAX = 4;
     /// Netty puts the system call and the number of the error before the reason, and the address after it.
     private static final Pattern NETTY_DETAILS = Pattern
             .compile("^.*\\(\\.\\.\\) failed[^:]*: |: \\S*/\\S+$");
@@ -62,6 +64,7 @@ final class OutgoingLink {
     private final NettyTransport owner;
     private final Member peer;
     private final Backoff backoff;
+    private final PeerResolver resolver;
 
     private State state = State.WAITING;
     private @Nullable Channel channel;
@@ -82,14 +85,16 @@ final class OutgoingLink {
     private boolean needsFlush;
     /// Published messages that were dropped since the buffer last had space.
     private long dropped;
-    /// The last logged reason, so that a peer that is down causes one line in the log, not one per
-    /// attempt.
-    private String lastError = "";
+    /// The last logged reasons, so that a peer that is down causes a line in the log for each
+    /// reason, not for each attempt. Each of its addresses may have another.
+    private final SequencedSet<String> lastErrors = new LinkedHashSet<>();
 
     OutgoingLink(NettyTransport owner, Member peer) {
         this.owner = owner;
         this.peer = peer;
         this.backoff = new Backoff(owner.settings().random());
+        this.resolver = new PeerResolver(() -> PeerResolver.lookUp(peer.peer().host()),
+                owner.loop());
     }
 
     Member peer() {
@@ -108,21 +113,20 @@ final class OutgoingLink {
         state = State.DIALING;
         Address address = peer.peer();
         try {
-            // A name lookup can take seconds, and must not block the loop.
             connect(new InetSocketAddress(InetAddress.ofLiteral(address.host()), address.port()));
         } catch (IllegalArgumentException isHostName) {
-            Thread.ofVirtual().start(() -> lookUp(address));
+            var _ = resolver.next().thenAccept(this::onResolved);
         }
     }
 
-    private void lookUp(Address address) {
-        try {
-            var found = new InetSocketAddress(InetAddress.getByName(address.host()),
-                    address.port());
-            owner.loop().execute(() -> connect(found));
-        } catch (UnknownHostException unknownHost) {
-            owner.loop().execute(() -> onDialFailed("no such host"));
+    private void onResolved(PeerResolver.DialTarget target) {
+        if (target.address() == null) {
+            onDialFailed("no such host");
+            return;
         }
+        if (!target.isResolved())
+            reportUnreachable("no such host, so its last working address is used");
+        connect(new InetSocketAddress(target.address(), peer.peer().port()));
     }
 
     private void connect(InetSocketAddress address) {
@@ -247,7 +251,8 @@ final class OutgoingLink {
         wasEverUp = true;
         upSinceNanos = System.nanoTime();
         renewedNanos = upSinceNanos;
-        lastError = "";
+        lastErrors.clear();
+        resolver.onAccepted();
         sendBuffer = new SendBuffer(dialed);
         log.debug("Link to {} at {} is up", peer.name(), peer.peer());
         if (!isRenewal) owner.opened(peer.id());
@@ -261,8 +266,8 @@ final class OutgoingLink {
 
     /// Logs why there is no link, once per reason.
     void reportError(String reason) {
-        if (state == State.CLOSED || reason.equals(lastError)) return;
-        lastError = reason;
+        if (state == State.CLOSED || !lastErrors.add(reason)) return;
+        if (lastErrors.size() > LAST_ERRORS_MAX) lastErrors.removeFirst();
         owner.warn((spare == null ? "No link" : "No renewed link") + " to node " + peer.name()
                 + " at " + peer.peer() + ": " + reason + "; retrying");
     }

@@ -50,7 +50,7 @@ class HostNamesTest {
 
     @Test
     @Tag("long")
-    void nodeIsFoundAtItsNewAddress() throws IOException {
+    void nodeIsFoundAtItsNewAddress_andWithoutDns() throws IOException {
         // No node listens at the first address of `all`, as after the end of a pod.
         Files.writeString(hosts(),
                 "127.0.0.1 node_1 node_2\n127.0.0.9 all\n127.0.0.1 all\n");
@@ -68,6 +68,14 @@ class HostNamesTest {
                 second.awaitLine("serving");
                 // Needs both voters. Java alone would use the old address for 30 s.
                 Typed.run(Exit.OK, "put", "key", "value", "--timeout", "15s", "--node",
+                        "127.0.0.1:" + port);
+            }
+            // The first address of one name is dead, and the other name is gone.
+            Files.writeString(hosts(), "127.0.0.9 node_1\n127.0.0.1 node_1\n");
+            Await.until(first::text, () -> first.text().contains("last working address"));
+            try (var second = serve(2, "127.0.0.2")) {
+                second.awaitLine("serving");
+                Typed.run(Exit.OK, "put", "key", "value", "--timeout", "30s", "--node",
                         "127.0.0.1:" + port);
             }
         }
