@@ -9,6 +9,7 @@ import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.DamagedObjectException;
 import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.archive.backups.format.WrongKeyException;
+import org.bellwether.archive.backups.store.Deletions;
 import org.bellwether.storage.TableFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,8 @@ final class FullBackupTask extends UploadTask {
     private boolean isListed;
     private @Nullable FullBackup newest;
     private boolean isThinnedOut;
+    /// Saves a download of that backup for each retry of failed deletions.
+    private @Nullable FullBackup verifiedBase;
 
     FullBackupTask(UploaderNode node) {
         super(node, "backups", Field.FULL_ERROR, Duration.ofMinutes(5));
@@ -51,6 +54,7 @@ final class FullBackupTask extends UploadTask {
             if (!isThinnedOut) makeRoom(archive);
             backup = upload(archive);
             newest = backup;
+            verifiedBase = null;
             isThinnedOut = false;
         }
         var now = node.current();
@@ -131,23 +135,27 @@ final class FullBackupTask extends UploadTask {
         var listing = archive.list();
         var surplus = schedule.retention().surplusOf(listing, now.millis(), schedule.every());
         var base = surplus.base();
+        var deletions = new Deletions();
         // The backup that replaces the older objects was checked days ago. If it is corrupt by now,
         // restores need them until a later backup takes its place.
         if (base != null && (!surplus.backups().isEmpty() || !surplus.parts().isEmpty())
-                && !isCorrupt(archive, base))
-            delete(archive, surplus);
-        requireRunning();
-        archive.deleteUnfinished(now.note().number(Field.LOG_INDEX));
+                && (base.equals(verifiedBase) || !isCorrupt(archive, base))) {
+            verifiedBase = base;
+            for (var backup : surplus.backups())
+                deletions.add(whileRunning(() -> archive.delete(backup)));
+            for (var part : surplus.parts())
+                deletions.add(whileRunning(() -> archive.delete(part)));
+        }
+        long uploadedIndex = now.note().number(Field.LOG_INDEX);
+        deletions.add(whileRunning(() -> archive.deleteUnfinished(uploadedIndex)));
+        deletions.run();
+        verifiedBase = null;
     }
 
-    private void delete(ClusterArchive archive, RetentionRule.Surplus surplus) throws IOException {
-        for (var backup : surplus.backups()) {
+    private Deletions.DeleteAction whileRunning(Deletions.DeleteAction action) {
+        return () -> {
             requireRunning();
-            archive.delete(backup);
-        }
-        for (var part : surplus.parts()) {
-            requireRunning();
-            archive.delete(part);
-        }
+            action.run();
+        };
     }
 }

@@ -20,9 +20,13 @@ import org.bellwether.archive.backups.store.ObjectStore;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.TableFormat;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One moment in an archive, and the objects that restore it.
 public final class RestorePoint implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(RestorePoint.class);
+
     private final ObjectStore store;
     private final ClusterArchive archive;
     private final long atMillis;
@@ -51,7 +55,10 @@ public final class RestorePoint implements AutoCloseable {
     ///
     /// @throws IOException with a message for the operator
     public static RestorePoint find(Wish wish) throws IOException {
-        var store = wish.from().open();
+        var store = wish.from().open(failure -> {
+            log.warn("{}; retrying", failure.getMessage());
+            return true;
+        });
         try {
             return new RestorePoint(store, wish);
         } catch (IOException | RuntimeException failed) {

@@ -6,10 +6,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.store.ObjectStore;
+import org.bellwether.archive.backups.store.ObjectStoreException;
+import org.bellwether.archive.backups.store.RetryListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +90,7 @@ abstract sealed class UploadTask permits FullBackupTask, LogUploadTask {
                 } catch (UploaderNode.NotNowException later) {
                     pause = RETRY_MIN;
                 } catch (IOException | RuntimeException | LinkageError failed) {
-                    if (!isStopped) report(failed);
+                    if (!isStopped) report(failed, this::afterFailure);
                     closeArchive();
                     pause = retry;
                     retry = Collections.min(List.of(retry.multipliedBy(2), retryMax));
@@ -106,15 +109,37 @@ abstract sealed class UploadTask permits FullBackupTask, LogUploadTask {
         if (archive == null) {
             node.change(note -> note.with(Field.SYNC_KNOWN, note.number(Field.CHOSEN)));
             var key = readKey();
-            if (store == null) store = node.schedule().to().open();
+            if (store == null) store = node.schedule().to().open(new RetryReporter());
             var opened = new ClusterArchive(store, node.cluster(), key);
             ForkCheck.run(opened, node);
             archive = opened;
         }
         var pause = step(archive);
+        clearError();
+        return pause;
+    }
+
+    private void clearError() throws IOException {
         node.change(note -> note.with(errorField, ""));
         loggedError = "";
-        return pause;
+    }
+
+    /// Shows operators why a step is waiting for the bucket.
+    private final class RetryReporter implements RetryListener {
+        @Override
+        public boolean onFailure(ObjectStoreException failure) {
+            if (!isStopped) report(failure, UnaryOperator.identity());
+            return !isStopped;
+        }
+
+        @Override
+        public void onRecovery() {
+            try {
+                clearError();
+            } catch (IOException ignored) {
+                // The end of the step clears it too.
+            }
+        }
     }
 
     /// The first uploader of a schedule decides about its key.
@@ -127,13 +152,13 @@ abstract sealed class UploadTask permits FullBackupTask, LogUploadTask {
                 .readKey();
     }
 
-    private void report(Throwable failed) {
+    private void report(Throwable failed, UnaryOperator<BackupNote> edit) {
         boolean isForeseen = failed instanceof IOException;
         var why = isForeseen ? String.valueOf(failed.getMessage()) : failed.toString();
         if (!why.equals(loggedError)) log.warn("backups fail: {}", why, isForeseen ? null : failed);
         loggedError = why;
         try {
-            node.change(note -> afterFailure(note).with(errorField, node.name() + ": " + why));
+            node.change(note -> edit.apply(note).with(errorField, node.name() + ": " + why));
         } catch (IOException ignored) {
             // The next failure is reported again.
         }

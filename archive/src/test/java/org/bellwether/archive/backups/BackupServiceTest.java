@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.checks.CheckFailure;
 import org.bellwether.checks.FailedChecks;
@@ -160,6 +161,19 @@ class BackupServiceTest {
         awaitHealth(BackupHealth.HEALTHY);
 
         assertRestored("first", "second");
+    }
+
+    @Test
+    void undeletableObjectIsReported_andKeepsNoOthers() throws IOException {
+        scheduleAndSync();
+        var dir = clusterDirectory();
+        Files.createDirectories(dir.resolve(new FullBackup(1, 1, 0, 0).name()).resolve("obstacle"));
+        var unchecked = Files.createFile(dir.resolve(new FullBackup(1, 2, 0, 0).name()));
+        var unfinished = Files.createFile(dir.resolve("full-trial.1.part"));
+        change(BackupNote.requesting(store));
+        await("the error", note -> note.error().contains("cannot delete"));
+        LocalCluster.await("the other deletions",
+                () -> Files.notExists(unchecked) && Files.notExists(unfinished));
     }
 
     @Test

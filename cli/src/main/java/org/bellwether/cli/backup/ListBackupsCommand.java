@@ -19,6 +19,7 @@ import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.options.ArchiveOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
 import org.bellwether.cli.terminal.TextTable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,7 +67,7 @@ final class ListBackupsCommand implements Runnable {
     /// @param wanted the ID of the cluster that must have backups there; empty for any
     private void list(String place, String wanted, @Nullable ArchiveKey key) {
         var location = ArchiveOptions.locationOf(place);
-        try (var store = location.open()) {
+        try (var store = location.open(ListBackupsCommand::warnAndRetry)) {
             var problems = new ArrayList<String>();
             boolean isEmpty = true;
             for (var cluster : ClusterArchive.clustersIn(store)) {
@@ -89,6 +90,12 @@ final class ListBackupsCommand implements Runnable {
         } catch (IOException failed) {
             throw new Failure(Exit.UNAVAILABLE, String.valueOf(failed.getMessage()));
         }
+    }
+
+    private static boolean warnAndRetry(IOException failure) {
+        System.err.println("bell: warning: "
+                + Printable.line(String.valueOf(failure.getMessage())) + "; retrying");
+        return true;
     }
 
     private static List<String> problemsOf(ClusterId cluster, ArchiveListing listing,

@@ -156,13 +156,17 @@ class ScheduledBackupsTest {
             }
             // The first part of 8 MiB arrives, and then no request does, not even the one that aborts.
             s3.relay.breakAfter(12 << 20, () -> 0);
-            var said = Typed.run(Exit.NO,
-                    withNodes("backups schedule " + s3.failingUrl() + " --log-every 1s --keep 1d"));
+            Typed.run(Exit.OK, withNodes(
+                    "backups schedule " + s3.failingUrl() + " --log-every 1s --keep 1d --no-wait"));
+            Await.until("the error of the backup", () -> cluster.nodes().stream().map(cluster::text)
+                    .anyMatch(log -> log.matches("(?s).*cannot write s3://\\S+/full-.*")));
+            var said = Typed.run(Exit.NO, withNodes("backups"));
             assertTrue(said.contains("cannot write s3://backups/of/test/"), said);
             assertEquals(1, s3.unfinishedUploads());
             assertEquals("OK", client.set("during", "the failure"));
             assertTrue(cluster.get(1, "/metrics").contains("\nbellwether_backup_failing 1"));
-            int uploader = awaitUploader();
+            int uploader = cluster.nodes().stream()
+                    .filter(node -> said.contains("uploader: n" + node)).findAny().orElseThrow();
             for (var text : List.of(said, cluster.text(uploader))) {
                 for (var name : List.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"))
                     assertFalse(text.contains(requireNonNull(BellProcess.S3_ENVIRONMENT.get(name))),

@@ -23,7 +23,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
@@ -40,10 +42,13 @@ final class StrictBucket implements AutoCloseable {
     final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
     final Path caFile;
     final AtomicInteger multipartUploads = new AtomicInteger();
+    final int port = Ports.row(1);
+    /// The keys of the full backups whose reads have got `SlowDown`.
+    final Set<String> throttled = ConcurrentHashMap.newKeySet();
+    volatile boolean throttlesBackupReads;
     volatile boolean hangs;
     volatile boolean refusesFullBackups;
     private final Map<String, ByteArrayOutputStream> uploads = new HashMap<>();
-    private final int port = Ports.row(1);
     private final HttpsServer server;
 
     StrictBucket(Path dir) throws IOException, GeneralSecurityException {
@@ -98,6 +103,9 @@ final class StrictBucket implements AutoCloseable {
             answer(exchange, 200, change(request, key, body).getBytes(UTF_8));
         } else if (key.isEmpty()) {
             answer(exchange, 200, list(query).getBytes(UTF_8));
+        } else if (throttlesBackupReads && key.contains("/full-")) {
+            throttled.add(key);
+            answer(exchange, 503, "<Error><Code>SlowDown</Code></Error>".getBytes(UTF_8));
         } else {
             var range = headers.getFirst("Range").split("[=-]", -1);
             var object = objects.getOrDefault(key, new byte[0]);

@@ -79,6 +79,37 @@ class StrictBucketTest extends SingleNodeFixture {
     }
 
     @Test
+    void backupAndRestoreOutlastThrottling() {
+        bucket.throttlesBackupReads = true;
+        scheduleEncrypted("1h --no-wait");
+        Await.until("the reason", () -> node.text().contains("HTTP 503 SlowDown"));
+        bucket.throttlesBackupReads = false;
+        Await.until("a mark on the first upload", () -> bucket.throttled.stream()
+                .allMatch(key -> bucket.objects.containsKey(key + ".checked")));
+        bucket.throttlesBackupReads = true;
+        try (var restore = run(bucket.caFile.toString(),
+                "restore --from " + bucket.url() + " --dir " + dir + "/restored")) {
+            Await.until(restore::text, () -> restore.text().contains("SlowDown; retrying"));
+            bucket.throttlesBackupReads = false;
+            assertEquals(Exit.OK, restore.awaitExit(), restore::text);
+        }
+    }
+
+    @Test
+    void bucketIsReachedThroughAProxyWithAPassword() throws Exception {
+        try (var proxy = new TunnelProxy(bucket.port)) {
+            node.close();
+            node = BellProcess.startIn(
+                    List.of("env", "AWS_CA_BUNDLE=" + bucket.caFile, "HTTPS_PROXY=" + proxy.url()),
+                    "serve", "--dir", dir + "/n1", "--http", "127.0.0.1:" + port, "--peer",
+                    "127.0.0.1:" + (port + 1));
+            node.awaitLine("serving");
+            scheduleEncrypted("1h");
+            assertTrue(proxy.tunnels.get() > 0);
+        }
+    }
+
+    @Test
     void chainIsBrokenEverywhereUntilANewBackupIsChecked() throws Exception {
         scheduleEncrypted("1h");
         bucket.refusesFullBackups = true;

@@ -74,7 +74,8 @@ public final class BellProcess implements AutoCloseable {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("BELLWETHER_NODE_FLAGS", flagsOfNodes);
         builder.environment().put("BELLWETHER_DRAIN", "0s");
-        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        builder.environment().keySet()
+                .removeIf(name -> name.matches("AWS_.*|(?i)(https?|no)_proxy"));
         builder.environment().putAll(S3_ENVIRONMENT);
         // RocksDB's loader would start three programs to detect this.
         builder.environment().put("ROCKSDB_MUSL_LIBC", "false");

@@ -22,6 +22,7 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.bellwether.api.ClusterId;
+import org.bellwether.archive.backups.store.Deletions;
 import org.bellwether.archive.backups.store.ObjectStore;
 import org.bellwether.archive.backups.store.ObjectStoreException;
 import org.bellwether.storage.StorageException;
@@ -178,9 +179,11 @@ public final class ClusterArchive {
     private void deleteMarkersBefore(long index) {
         var outdated = markers.stream().filter(marker -> marker.index() < index).toList();
         outdated.forEach(markers::remove);
+        var deletions = new Deletions();
+        for (var marker : outdated)
+            deletions.add(() -> store.delete(folder, marker.name()));
         try {
-            for (var marker : outdated)
-                store.delete(folder, marker.name());
+            deletions.run();
         } catch (IOException ignored) {
             // An old marker is harmless, and the next listing finds it again.
         }

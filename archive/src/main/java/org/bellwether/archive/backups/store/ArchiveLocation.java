@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Where backups are: a folder, or a prefix in a bucket. Its text has no secrets.
 public sealed interface ArchiveLocation {
-    /// Makes no request yet.
-    ObjectStore open() throws IOException;
+    /// Makes no request yet. A bucket retries a failed request only for a few seconds.
+    default ObjectStore open() throws IOException {
+        return open(_ -> false);
+    }
+
+    /// Opens the store for long transfers: a bucket retries reads and writes for minutes.
+    ObjectStore open(RetryListener retries) throws IOException;
 
     /// Parses a path, or `s3://BUCKET/PREFIX?region=…&endpoint=…&style=…&sse=…&sse-kms-key-id=…`.
     ///
@@ -29,7 +34,7 @@ public sealed interface ArchiveLocation {
     /// A folder that exists.
     record Folder(Path path) implements ArchiveLocation {
         @Override
-        public ObjectStore open() {
+        public ObjectStore open(RetryListener retries) {
             return new FolderObjects(path);
         }
 
@@ -95,8 +100,8 @@ public sealed interface ArchiveLocation {
         }
 
         @Override
-        public ObjectStore open() throws IOException {
-            return S3Objects.open(this);
+        public ObjectStore open(RetryListener retries) throws IOException {
+            return new S3Objects(this, System.getenv(), retries);
         }
 
         @Override

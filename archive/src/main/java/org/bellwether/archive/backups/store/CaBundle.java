@@ -13,14 +13,16 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 
 /// The private CAs in the PEM file that `AWS_CA_BUNDLE` names. Amazon's command line reads that
 /// environment variable, and its SDK for Java does not.
@@ -32,10 +34,11 @@ final class CaBundle {
 
     private CaBundle() {}
 
-    /// Makes a client trust these CAs in addition to those of the JVM.
-    static void addTo(UrlConnectionHttpClient.Builder client) throws ObjectStoreException {
-        var file = SavedText.value(Objects.toString(System.getenv(VARIABLE), ""));
-        if (file.isEmpty()) return;
+    /// Returns sockets that trust these CAs in addition to those of the JVM; null without a file.
+    static @Nullable SSLSocketFactory socketFactory(Map<String, String> environment)
+            throws ObjectStoreException {
+        var file = SavedText.value(environment.getOrDefault(VARIABLE, ""));
+        if (file.isEmpty()) return null;
         try {
             var trusted = read(Path.of(file));
             for (var manager : managersOf(null)) {
@@ -46,8 +49,11 @@ final class CaBundle {
             store.load(null, null);
             for (var certificate : trusted)
                 store.setCertificateEntry("ca" + store.size(), certificate);
-            var managers = managersOf(store);
-            client.tlsTrustManagersProvider(() -> managers);
+            var tls = SSLContext.getInstance("TLS");
+            // Like the default context, it has the client certificate of `javax.net.ssl.keyStore`.
+            tls.init(SystemPropertyTlsKeyManagersProvider.create().keyManagers(), managersOf(store),
+                    null);
+            return tls.getSocketFactory();
         } catch (IOException | GeneralSecurityException | InvalidPathException unusable) {
             throw new ObjectStoreException(
                     "cannot use " + VARIABLE + "=" + file + ": " + unusable.getMessage());

@@ -187,13 +187,13 @@ final class FolderObjects implements ObjectStore {
 
     @Override
     public void deleteUnfinished(String folder, Predicate<String> names) throws IOException {
-        var parts = new ArrayList<String>();
+        var deletions = new Deletions();
         list(folder, "", "", (name, _) -> {
             var match = UNFINISHED.matcher(name);
-            if (match.matches() && names.test(match.group(1))) parts.add(name);
+            if (match.matches() && names.test(match.group(1)))
+                deletions.add(() -> delete(folder, name));
         });
-        for (var part : parts)
-            delete(folder, part);
+        deletions.run();
     }
 
     @Override

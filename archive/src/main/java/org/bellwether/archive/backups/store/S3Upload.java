@@ -10,10 +10,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Response;
 
 /// Writes one object to a bucket, with one part in memory. A small object takes a single request.
 final class S3Upload implements ObjectStore.NewObject {
@@ -21,7 +25,7 @@ final class S3Upload implements ObjectStore.NewObject {
     /// Some services need parts of equal size, so the heap decides beforehand how large an object can be.
     private static final int PART_BYTES = MemoryBudget.ofProcess().uploadPartBytes();
 
-    private final S3Objects objects;
+    private final S3Requests requests;
     private final ArchiveLocation.Bucket bucket;
     private final String key;
     private final List<CompletedPart> parts = new ArrayList<>();
@@ -30,8 +34,8 @@ final class S3Upload implements ObjectStore.NewObject {
     /// The ID of the multipart upload while it is unfinished.
     private @Nullable String upload;
 
-    S3Upload(S3Objects objects, ArchiveLocation.Bucket bucket, String key) {
-        this.objects = objects;
+    S3Upload(S3Requests requests, ArchiveLocation.Bucket bucket, String key) {
+        this.requests = requests;
         this.bucket = bucket;
         this.key = key;
     }
@@ -65,13 +69,13 @@ final class S3Upload implements ObjectStore.NewObject {
         }
         if (upload == null) {
             // The parts inherit the encryption.
-            upload = objects.attempt("write", key, s3 -> s3.createMultipartUpload(
+            upload = requests.send("write", key, s3 -> s3.createMultipartUpload(
                     it -> it.bucket(bucket.name()).key(key).serverSideEncryption(bucket.sse())
                             .ssekmsKeyId(bucket.kmsKeyId()))
                     .uploadId());
         }
         int number = parts.size() + 1;
-        var sent = objects.attempt("write", key, s3 -> s3.uploadPart(
+        var sent = requests.send("write", key, s3 -> s3.uploadPart(
                 it -> it.bucket(bucket.name()).key(key).uploadId(upload).partNumber(number)
                         .contentMD5(md5()),
                 body()));
@@ -97,23 +101,35 @@ final class S3Upload implements ObjectStore.NewObject {
     @Override
     public void commit() throws IOException {
         if (upload == null) {
-            objects.attempt("write", key,
+            requests.send("write", key,
                     s3 -> s3.putObject(it -> it.bucket(bucket.name()).key(key).contentMD5(md5())
                             .serverSideEncryption(bucket.sse()).ssekmsKeyId(bucket.kmsKeyId()),
                             body()));
             return;
         }
+        long bytes = (long) parts.size() * PART_BYTES + filled;
         sendPart();
-        objects.attempt("write", key, s3 -> s3.completeMultipartUpload(
-                it -> it.bucket(bucket.name()).key(key).uploadId(upload)
-                        .multipartUpload(all -> all.parts(parts))));
+        requests.send("write", key, s3 -> complete(s3, bytes));
         upload = null;
+    }
+
+    private S3Response complete(S3Client s3, long bytes) {
+        try {
+            return s3.completeMultipartUpload(it -> it.bucket(bucket.name()).key(key)
+                    .uploadId(upload).multipartUpload(all -> all.parts(parts)));
+        } catch (S3Exception refused) {
+            if (!S3Failures.isAbsence(refused)) throw refused;
+            // MinIO forgets a completed upload, and so refuses the retry after a lost response.
+            var object = s3.headObject(it -> it.bucket(bucket.name()).key(key));
+            if (!Objects.equals(object.contentLength(), bytes)) throw refused;
+            return object;
+        }
     }
 
     @Override
     public void close() {
         try {
-            if (upload != null) objects.abort(key, upload);
+            if (upload != null) requests.abortUpload(key, upload);
         } catch (ObjectStoreException ignored) {
             // It is aborted with the other unfinished objects.
         }
