@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
+import org.bellwether.api.Member;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.node.bootstrap.EmptyNode;
@@ -16,6 +17,7 @@ import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.server.folder.FolderCluster;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /// The start of a node with `--nodes`, beyond what `--bootstrap` does.
@@ -27,14 +29,9 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
     private static final String FILE = "nodes";
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-    /// Called at a start without a list, after which the other nodes may have other data.
-    static void forget(Path dir) throws StartException {
-        try {
-            if (Files.exists(dir.resolve(FILE))) Files.delete(dir.resolve(FILE));
-        } catch (IOException broken) {
-            throw cannotUse(dir, broken);
-        }
-    }
+    /// Whether the directory has held a node of a listed cluster, which has newer data than any
+    /// files of Redis.
+    boolean wasMember() { return Files.exists(dir.resolve(FILE)); }
 
     /// Returns when the node in the directory may serve.
     ///
@@ -43,15 +40,25 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
         var file = dir.resolve(FILE);
         var content = list + "\n";
         try {
-            if (!Files.exists(file) || !Files.readString(file).equals(content)) {
-                var alone = hasJoined ? null : SoleMember.in(dir);
-                if (alone != null) awaitEmptyNodes(node, alone.id().uuid());
+            boolean isNewList = !wasMember() || !Files.readString(file).equals(content);
+            if (isNewList && (hasJoined || awaitOthersIfAlone(node)))
                 AtomicFile.replace(file, content.getBytes(StandardCharsets.UTF_8));
-            }
             return new SecretAdoption(dir, secret);
         } catch (IOException broken) {
             throw cannotUse(dir, broken);
         }
+    }
+
+    /// Returns false if the log does not tell whether the node is alone.
+    private boolean awaitOthersIfAlone(NewNode node) throws StartException {
+        Member alone;
+        try {
+            alone = SoleMember.in(dir);
+        } catch (StartException reportedByTheStart) {
+            return false;
+        }
+        if (alone != null) awaitEmptyNodes(node, alone.id().uuid());
+        return true;
     }
 
     private void awaitEmptyNodes(NewNode node, UUID id) throws StartException {
@@ -65,16 +72,23 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
         }
     }
 
-    /// A shorter list removes no node, because it may be a mistake.
-    void warnAboutUnlisted(FolderCluster cluster) {
-        var unlisted = cluster.peers().stream().map(peer -> peer.peer().host())
-                .filter(host -> !list.hosts().contains(host.toLowerCase(Locale.ROOT))).toList();
+    /// Compares the members with the list. A shorter one removes no node, because it may be a mistake.
+    @Nullable
+    String refusalOf(FolderCluster cluster) {
+        var peers = cluster.peers().stream()
+                .map(peer -> peer.peer().host().toLowerCase(Locale.ROOT)).toList();
+        var unlisted = peers.stream().filter(host -> !list.hosts().contains(host)).toList();
         if (!unlisted.isEmpty()) {
             log.warn(
                     "these members are not in the list of nodes: {}. To remove them, run"
                             + " `bell scale --keep {}` while the cluster has a quorum",
                     String.join(", ", unlisted), list);
         }
+        var strangers = list.hosts().stream()
+                .filter(host -> !peers.contains(host) && !host.equals(list.self())).toList();
+        return strangers.isEmpty()
+                ? null
+                : new OtherClusterWatch(cluster.id(), strangers, secret).start();
     }
 
     private static StartException cannotUse(Path dir, IOException broken) {

@@ -101,8 +101,8 @@ final class SecretAdoption {
         try {
             var rotate = Call.of("POST", PATH + "/rotate?finish=true");
             if (!authorities.contains(secret)) {
-                var dissenter = findMemberWithoutSecret(client);
-                if (dissenter != null) return dissenter + " has another secret, or none";
+                var objection = findObjection(client);
+                if (objection != null) return objection;
                 rotate = Call.json("POST", PATH + "/rotate",
                         Map.of("authority", secret.secretPem()));
             }
@@ -113,11 +113,17 @@ final class SecretAdoption {
         }
     }
 
-    private @Nullable String findMemberWithoutSecret(NodeClient own) {
+    private @Nullable String findObjection(NodeClient own) {
         for (var member : ClusterStatus.of(own.ask(Call.get("/v1/cluster"))).members()) {
-            var status = NodeJson
-                    .object(own.only(Address.parse(member.http())).ask(Call.get(PATH)));
-            if (!fingerprint.equals(status.get("wanted_fingerprint"))) return member.http();
+            try {
+                var status = NodeJson
+                        .object(own.only(Address.parse(member.http())).ask(Call.get(PATH)));
+                if (!fingerprint.equals(status.get("wanted_fingerprint")))
+                    return member.http() + " has another secret, or none";
+            } catch (Failure silent) {
+                return member.http() + " does not answer as a member. If it has lost its data, run"
+                        + " `bell remove " + member.name() + "`; it then joins again";
+            }
         }
         return null;
     }

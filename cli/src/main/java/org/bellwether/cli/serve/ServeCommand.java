@@ -139,9 +139,7 @@ public final class ServeCommand implements Runnable {
             createCluster(config);
         }
         SecretAdoption adoption = null;
-        if (listed == null) {
-            ListedStart.forget(dir);
-        } else {
+        if (listed != null) {
             adoption = listed.prepare(newNode(config, options.security.contacts(options.join)),
                     joins);
             config = config.withSecurity(config.security().wanting(adoption.wantedFingerprint()));
@@ -193,20 +191,18 @@ public final class ServeCommand implements Runnable {
     }
 
     private void prepareFolder(ServerConfig config) throws StartException {
-        steps.prepareFolder(!options.join.isEmpty() && listed == null, other -> {
-            createCluster(config.withDir(other));
-            return config;
-        });
+        steps.prepareFolder(!options.join.isEmpty() && (listed == null || listed.wasMember()),
+                other -> {
+                    createCluster(config.withDir(other));
+                    return config;
+                });
     }
 
     private FolderCluster.Check checkOfMember(Path dir, Logger log) {
         var contacts = NodeUrl.addresses(options.join);
         var check = new CopyCheck(dir, contacts, options.bootstrap.isEnabled());
         if (contacts.isEmpty()) return check;
-        var ofList = listed;
-        if (ofList != null) {
-            return check.andThen(cluster -> { ofList.warnAboutUnlisted(cluster); return null; });
-        }
+        if (listed != null) return check.andThen(listed::refusalOf);
         return check.andThen(new JoinCheck(dir, contacts, options.hasToken(),
                 options.bootstrap.isEnabled(), log));
     }

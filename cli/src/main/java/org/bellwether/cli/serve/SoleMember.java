@@ -14,15 +14,11 @@ import org.slf4j.LoggerFactory;
 public final class SoleMember {
     private SoleMember() {}
 
-    /// Returns null if the cluster has other members, or if the node cannot start.
-    static @Nullable Member in(Path dir) {
-        try {
-            var node = ClusterRecovery.survivorIn(dir);
-            var first = node.members().getFirst();
-            return node.members().size() == 1 && first.id().equals(node.id()) ? first : null;
-        } catch (StartException reportedByTheStart) {
-            return null;
-        }
+    /// Returns null if the cluster has other members.
+    static @Nullable Member in(Path dir) throws StartException {
+        var node = ClusterRecovery.survivorIn(dir);
+        var first = node.members().getFirst();
+        return node.members().size() == 1 && first.id().equals(node.id()) ? first : null;
     }
 
     /// Moves a node without options for its addresses to loopback, if it has lost the name under
@@ -32,7 +28,12 @@ public final class SoleMember {
         if (config.http() != null || config.peer() != null || host == null
                 || HostNames.isLocal(host))
             return config;
-        var member = in(config.dir());
+        Member member;
+        try {
+            member = in(config.dir());
+        } catch (StartException reportedByTheStart) {
+            return config;
+        }
         if (member == null) {
             LoggerFactory.getLogger("bell")
                     .warn("{} is not this machine, and the cluster has other nodes. To go"

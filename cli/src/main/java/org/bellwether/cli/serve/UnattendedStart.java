@@ -3,8 +3,10 @@ package org.bellwether.cli.serve;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.node.bootstrap.BootstrapAttempt;
 import org.bellwether.node.bootstrap.BootstrapAttempt.AskNode;
@@ -42,8 +44,8 @@ final class UnattendedStart {
     boolean attempt() throws StartException {
         if (System.nanoTime() - nextAttemptNanos < 0) return false;
         var addresses = new ArrayList<>(listed.addresses());
-        var self = node.config().newNodeAddresses().http();
-        if (addresses.remove(self)) addresses.addFirst(self);
+        var own = HostNames.expand(List.of(node.config().newNodeAddresses().http()));
+        addresses.sort(Comparator.comparing(address -> !own.contains(address)));
         boolean hasData = state.reply().hasData();
         var attempt = new BootstrapAttempt(state, addresses);
         var action = attempt.begin();

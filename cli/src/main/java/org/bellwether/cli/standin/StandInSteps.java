@@ -89,6 +89,7 @@ final class StandInSteps implements StartSteps {
 
     @Override
     public void beforeClients(KeyValueClient store) throws IOException {
+        options.startRecord().save();
         awaitReads(store);
         new OptionSettings(options.nodeDir(), options.settings()).apply(store, isAlone);
     }

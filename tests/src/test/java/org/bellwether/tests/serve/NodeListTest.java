@@ -158,6 +158,39 @@ class NodeListTest {
     }
 
     @Test
+    void removedNodesJoinAgain_andAnOldVolumeServesNoSecondCluster(@TempDir Path aside)
+            throws Exception {
+        saveWithRedis(2, "n");
+        var nodes = startAll();
+        assertEquals(0, bell(1, "scale --keep 10.77.0.1").awaitExit());
+        awaitText(nodes.get(1), "was removed");
+        awaitText(nodes.get(2), "was removed");
+        nodes.forEach(NodeListTest::stop);
+        try (var alone = start(1, "")) {
+            alone.awaitLine("serving");
+            assertEquals(":2", ask(1, "INCR n"));
+        }
+        machines.shell(1, "cp -a '%s' '%s'".formatted(machines.folder(1), aside.resolve("old")));
+        nodes = startAll();
+        assertEquals(":3", ask(2, "INCR n"));
+
+        for (int machine = 1; machine <= 3; machine++)
+            loseVolume(nodes.get(machine - 1), machine);
+        loseVolume(startAll().getFirst(), 1);
+        Files.move(aside.resolve("old"), machines.folder(1));
+        var old = startListed(1, secret);
+        assertEquals(2, old.awaitExit());
+        assertTrue(old.text().contains(":7401 serves cluster"), old::text);
+    }
+
+    private List<BellProcess> startAll() throws IOException {
+        var nodes = List.of(startListed(1, secret), startListed(2, secret), startListed(3, secret));
+        nodes.forEach(node -> node.awaitLine("serving"));
+        awaitThreeVoters(1);
+        return nodes;
+    }
+
+    @Test
     void aPasswordIsNoSecret() throws IOException {
         for (var wrong : List.of("", "hunter2.hunter2",
                 secret.substring(secret.indexOf('=') + 1, secret.length() - 8))) {

@@ -67,7 +67,7 @@ public final class BootstrapAttempt {
             case BootstrapReply.NoReply(var detail) ->
                 giveUp("all nodes in --join must run, because one may have data: " + detail);
             case BootstrapReply.InCluster(var detail) when own.hasData() ->
-                giveUp(detail + "; this node has other data. " + CHOOSE);
+                giveUp(detail + "; this node has other data, which is probably older. " + CHOOSE);
             case BootstrapReply.InCluster(var detail) -> giveUp(detail
                     + "; if that cluster has lost its quorum, run `bell recover` there");
             case BootstrapReply.Waiting waiting -> onWaiting(waiting);
