@@ -229,8 +229,9 @@ public final class ServeCommand implements Runnable {
         var effect = bytes >= Limits.HEAP_BYTES_MIN / 32 * 15
                 ? "limits are lower, and large requests wait for memory or are rejected more often"
                 : "under load the node may run out of memory and halt";
-        return ("a heap of %d MB is small: %s; give the node at least 1 GB (--memory-limit),"
-                + " or its heap %d MB (JDK_JAVA_OPTIONS=-Xmx%3$dm)")
+        return ("a heap of %d MB is small: %s. A container needs 256 MB for small data, and 512 MB"
+                + " for heavy load. To end this warning, give the node 1 GB, or its heap %d MB"
+                + " (JDK_JAVA_OPTIONS=-Xmx%3$dm)")
                 .formatted(bytes >> 20, effect, Limits.HEAP_BYTES_MIN >> 20);
     }
 
