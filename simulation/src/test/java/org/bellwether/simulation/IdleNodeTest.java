@@ -127,6 +127,41 @@ class IdleNodeTest {
         }));
     }
 
+    @Test
+    void theOnlyMemberSleepsThroughHeartbeats_andStaysFresh() {
+        play(scenario(cluster -> {
+            int only = cluster.awaitLeader();
+            cluster.pass(12 * SECOND);
+            int ticks = ticksPerSecond(cluster, only);
+            cluster.expect("very few ticks, and not " + ticks, ticks <= 2);
+            for (int i = 0; i < 20; i++) {
+                cluster.node(only).onLoop(node -> cluster.expect("it is fresh", Objects
+                        .requireNonNull(node.store().node().staleness()).toSeconds() == 0));
+                cluster.pass(70 * MILLI);
+            }
+        }).withNodes(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 233, 466})
+    void theOnlyMemberIsOnTime(int millis) {
+        play(scenario(cluster -> {
+            int only = cluster.awaitLeader();
+            cluster.pass(3 * SECOND + millis * MILLI);
+            var report = new CompletableFuture<Object>();
+            cluster.node(only).onLoop(node -> node.queues().fetch(report::complete));
+            expectWithin(cluster, 50, report::isDone);
+
+            cluster.pass(3 * SECOND + millis * MILLI);
+            expectWithin(cluster, 3_030, pop(cluster, only)::isDone);
+
+            cluster.write(only, new Command.Put(KEY, KEY, Condition.ALWAYS,
+                    Expiry.after(Duration.ofMillis(3_000 + millis)), false));
+            expectWithin(cluster, 3_050 + millis,
+                    () -> !cluster.invariants.tables().rows().containsKey(KEY));
+        }).withNodes(1));
+    }
+
     private static CompletableFuture<Outcome> pop(ScriptedCluster cluster, int node) {
         var outcome = new CompletableFuture<Outcome>();
         new TimedClients(cluster).pop(node, "jobs", outcome::complete);

@@ -17,6 +17,8 @@ import org.bellwether.api.Settings;
 public final class AnnouncedPorts {
     private static final String NOTE = "ports";
     private static final long CHECK_MILLIS = 250;
+    /// For a node with nothing to announce or to withdraw, which each check would wake.
+    private static final long SETTLED_CHECK_MILLIS = 5_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final KeyValueStore store;
@@ -40,7 +42,16 @@ public final class AnnouncedPorts {
 
     /// Keeps the note right for as long as the loop runs.
     public void start(EventLoop loop) {
-        var _ = loop.scheduleWithFixedDelay(this::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        loop.execute(() -> checkRepeatedly(loop));
+    }
+
+    private void checkRepeatedly(EventLoop loop) {
+        check();
+        var node = store.node();
+        boolean isSettled = own.isEmpty() && node.notReady() == null
+                && of(node.self().id(), store.settings()).isEmpty();
+        var _ = loop.schedule(() -> checkRepeatedly(loop),
+                isSettled ? SETTLED_CHECK_MILLIS : CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void check() {

@@ -285,7 +285,7 @@ public final class Node {
     }
 
     /// Calls the listener on the loop after each tick, with the nanoseconds by which it was late.
-    /// An idle node calls it once in each heartbeat interval.
+    /// An idle node calls it once in each heartbeat interval, or less often if it has no peers.
     public void onTick(LongConsumer listener) {
         wiring.timer.listen(listener);
     }

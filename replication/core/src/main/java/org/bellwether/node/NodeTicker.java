@@ -12,7 +12,14 @@ import org.bellwether.request.RulesVersion;
 ///
 /// An idle node sleeps from one heartbeat to the next ([TickTimer]). A part that needs its ticks on
 /// time, long after the last request, must say so in [#needsEachTick].
+///
+/// The only member of a cluster owes no peer a heartbeat. If it stays idle, it becomes *dormant*,
+/// and sleeps through several intervals. Any request ends that at once.
 final class NodeTicker {
+    /// Work that a request has begun may take some heartbeats.
+    private static final int IDLE_INTERVALS_UNTIL_DORMANT = 3;
+    /// A node that has not proven its freshness for a second counts as lagging.
+    private static final Duration DORMANT_SLEEP_MAX = Duration.ofMillis(700);
     private static final Duration DISK_RETRY = Duration.ofSeconds(1);
 
     private final NodeParts parts;
@@ -21,7 +28,11 @@ final class NodeTicker {
     private final RaftDriver driver;
     private final Raft raft;
     private final TickTimer timer;
+    private final int heartbeatTicks;
+    private final int dormantTicks;
     private int ticksUntilHeartbeat;
+    private int idleIntervals;
+    private boolean isDormant;
 
     NodeTicker(NodeParts parts, NodeWiring wiring, RaftDriver driver) {
         this.parts = parts;
@@ -30,7 +41,11 @@ final class NodeTicker {
         this.driver = driver;
         this.raft = driver.raft();
         this.timer = wiring.timer;
-        this.ticksUntilHeartbeat = config.ticks(config.heartbeat());
+        this.heartbeatTicks = config.ticks(config.heartbeat());
+        // PauseGrace takes an election timeout without a heartbeat for a pause of the process.
+        this.dormantTicks = Math.min(config.ticks(DORMANT_SLEEP_MAX),
+                config.ticks(config.electionTimeout()) * 3 / 4);
+        this.ticksUntilHeartbeat = heartbeatTicks;
     }
 
     /// Each tick schedules the next, until the node stops.
@@ -40,6 +55,7 @@ final class NodeTicker {
 
     private void tick() {
         if (wiring.context.raft() == null) return;
+        if (isDormant) ticksUntilHeartbeat = Math.min(ticksUntilHeartbeat, heartbeatTicks);
         if (--ticksUntilHeartbeat > 0) {
             timer.scheduleIn(1);
             tickParts();
@@ -55,8 +71,17 @@ final class NodeTicker {
     /// A leader sleeps until Raft's next heartbeat, so that its status leaves in the same packet.
     private void beginInterval() {
         if (wiring.context.raft() == null) return;
-        int idleTicks = timer.takeWasBusy() || needsEachTick() ? 0 : raft.idleTicks();
-        ticksUntilHeartbeat = idleTicks > 0 ? idleTicks : config.ticks(config.heartbeat());
+        // Sleep would hide the pauses of a starved node, whose work a peer could take over.
+        boolean mayBeStarved = timer.takeWasLate() && !isOnlyMember();
+        int idleTicks = timer.takeWasBusy() || mayBeStarved || needsEachTick()
+                ? 0
+                : raft.idleTicks();
+        idleIntervals = idleTicks == 0
+                ? 0
+                : Math.min(idleIntervals + 1, IDLE_INTERVALS_UNTIL_DORMANT);
+        isDormant = idleIntervals == IDLE_INTERVALS_UNTIL_DORMANT && mayBeDormant();
+        if (isDormant) idleTicks = dormantTicks;
+        ticksUntilHeartbeat = idleTicks > 0 ? idleTicks : heartbeatTicks;
         timer.scheduleIn(Math.max(1, idleTicks));
     }
 
@@ -64,8 +89,21 @@ final class NodeTicker {
         return wiring.applier.waitingEntries() > 0 || wiring.reads.waitingReads() > 0
                 || !wiring.context.tablesAreTrusted() || wiring.memory.holdsLargeRequests()
                 || wiring.writes.needsTicks() || wiring.redelivery.needsTicks()
-                || wiring.waits.hasTimeoutWithin(config.heartbeat())
-                || raft.leads() && wiring.time.hasRemovalsWithin(config.heartbeat());
+                || hasDeadlineWithin(config.heartbeat());
+    }
+
+    private boolean isOnlyMember() {
+        return raft.leads() && raft.membership().members().size() == 1;
+    }
+
+    private boolean mayBeDormant() {
+        return isOnlyMember() && !wiring.reads.needsHeartbeats()
+                && !hasDeadlineWithin(DORMANT_SLEEP_MAX);
+    }
+
+    private boolean hasDeadlineWithin(Duration time) {
+        return wiring.waits.hasTimeoutWithin(time)
+                || raft.leads() && wiring.time.hasRemovalsWithin(time);
     }
 
     /// Advances the parts that measure time in ticks.
@@ -73,8 +111,11 @@ final class NodeTicker {
         if (wiring.context.raft() == null) return;
         ticksUntilHeartbeat--;
         wiring.cluster.onSleptTick(raft, dueNanos);
-        driver.countTick();
-        wiring.waits.onTick();
+        // These two count ticks to notice the silence of peers.
+        if (!isDormant) {
+            driver.countTick();
+            wiring.waits.onTick();
+        }
         wiring.redelivery.failures().onTick();
     }
 

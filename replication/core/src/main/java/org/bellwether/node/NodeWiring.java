@@ -147,7 +147,7 @@ final class NodeWiring {
         var sent = new SentRequests(self, settings.cluster(), limits, unknown,
                 platform.firstRequestId());
         this.queues = new QueueMonitor(new QueueParts(limits, platform, local, context,
-                cycles::callsWaitingFor, cycles::popExceededLimit));
+                cycles::callsWaitingFor, cycles::popExceededLimit, timer::wake));
         this.writes = new Writes(new WriteParts(settings, platform, local, transport,
                 replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), cycles,

@@ -27,6 +27,7 @@ final class TickTimer {
     /// Identifies the timer that is in effect, because a loop cannot cancel one.
     private long timerNumber;
     private boolean wasBusy;
+    private boolean wasLate;
 
     TickTimer(Loop loop, Duration tick) {
         this.loop = loop;
@@ -66,8 +67,7 @@ final class TickTimer {
         countUntil(dueNanos);
         lastTickNanos = loop.nanoTime();
         long lateNanos = Math.max(0, lastTickNanos - dueNanos);
-        // Sleep would hide the pauses of a starved node.
-        wasBusy |= lateNanos >= tickNanos;
+        wasLate |= lateNanos >= tickNanos;
         tick.run();
         for (var listener : listeners)
             listener.accept(lateNanos);
@@ -97,7 +97,14 @@ final class TickTimer {
         loop.atEndOfTurn(this::catchUp);
     }
 
-    /// Returns whether the node had work, or a late tick, since the last call.
+    /// Returns whether a tick was late since the last call.
+    boolean takeWasLate() {
+        boolean result = wasLate;
+        wasLate = false;
+        return result;
+    }
+
+    /// Returns whether the node had work since the last call.
     boolean takeWasBusy() {
         boolean result = wasBusy;
         wasBusy = false;

@@ -96,7 +96,7 @@ public final class RespNode {
         subscriptions.check();
     }
 
-    /// Called at each tick of the node: every 10 ms, or every 100 ms while it is idle. A timer of
+    /// Called at each tick of the node: every 10 ms, or less often while it is idle. A timer of
     /// this front end would keep an idle node awake.
     public void onTick() {
         if (timer == null) return;

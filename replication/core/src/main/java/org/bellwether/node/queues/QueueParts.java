@@ -12,8 +12,9 @@ import org.bellwether.request.RulesVersion;
 ///
 /// @param waiting     counts the calls in the whole cluster that are blocked on a key, on the leader
 /// @param onOverLimit runs for each take that a limit of redelivery has left unprotected
+/// @param wake        ends the sleep of an idle node
 public record QueueParts(Limits limits, Platform platform, LocalState state, NodeContext context,
-        ToIntFunction<Location> waiting, Runnable onOverLimit) {
+        ToIntFunction<Location> waiting, Runnable onOverLimit, Runnable wake) {
     /// About 1,000 queues.
     private static final int REPORT_BYTES_MAX = 512 * 1024;
 

@@ -48,6 +48,7 @@ final class QueueQuestions {
             open.put(id, new Question(done, parts.nanoTime()));
             if (raft.leads()) {
                 forSurvey.add(id);
+                parts.wake().run();
             } else {
                 parts.context().send(leader, new PeerMessage.QueuesRequest(id));
             }

@@ -256,6 +256,11 @@ public final class Reads {
         return linearizable.size() + afterWrite.size() + readAhead.size() + scheduler.size();
     }
 
+    /// Whether watches or slow reads are open, whose timeouts are checked at each heartbeat.
+    public boolean needsHeartbeats() {
+        return !watches.isEmpty() || backgroundReads.getAsInt() > 0;
+    }
+
     public void expire(TimeoutCheck now, boolean isBlockedByDisk) {
         linearizable.expire(now, whyNotConfirmed(isBlockedByDisk));
         afterWrite.expire(now);

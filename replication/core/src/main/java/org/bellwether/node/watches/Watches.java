@@ -107,6 +107,10 @@ public final class Watches {
         scheduleTurn();
     }
 
+    public boolean isEmpty() {
+        return size == 0;
+    }
+
     public void entriesApplied() {
         if (!waiting.isEmpty() || !beginning.isEmpty()) scheduleTurn();
     }
