@@ -12,7 +12,7 @@ import java.net.Socket;
 import java.util.List;
 import org.bellwether.api.Address;
 
-/// One HTTP client of [RehearseCommand]. The JDK's client would fill the cache with its own classes.
+/// One HTTP client of [RehearseCommand]. The JDK's client would fill the cache with profiles.
 final class HttpRehearsal implements RehearseCommand.Client {
     private static final int READ_TIMEOUT_MILLIS = 10_000;
     private static final int KEYS = 10_000;

@@ -62,11 +62,10 @@ public final class RehearseCommand implements Runnable {
     public void run() {
         var servers = new ArrayList<Server>();
         try {
+            FirstStartRehearsal.run(configOf("secure", freeAddresses().getFirst()));
             var nodes = freeAddresses();
             for (var config : createCluster(nodes))
-                servers.add(Server.start(config, why -> {
-                    throw new IllegalStateException("a node stopped", why);
-                }));
+                servers.add(start(config));
             runClients(nodes);
         } catch (StartException | IOException failed) {
             throw new Failure(Exit.UNAVAILABLE, "no rehearsal: " + failed.getMessage());
@@ -75,15 +74,25 @@ public final class RehearseCommand implements Runnable {
         }
     }
 
+    static Server start(ServerConfig config) throws StartException {
+        return Server.start(config, why -> {
+            throw new IllegalStateException("a node stopped", why);
+        });
+    }
+
+    private ServerConfig configOf(String name, NodeAddresses at) {
+        return new ServerConfig(dir.resolve(name), at.http, at.peer, false)
+                .withStorage(StorageKind.ROCKSDB)
+                .withMemory(MemoryLimit.ofMachine(StorageKind.ROCKSDB))
+                .withResp(at.resp, null, Consistency.LINEARIZABLE, null);
+    }
+
     private List<ServerConfig> createCluster(List<NodeAddresses> nodes) throws StartException {
         var configs = new ArrayList<ServerConfig>();
         var founders = new ArrayList<Bootstrap.Founder>();
         for (var at : nodes) {
             var name = "n" + (configs.size() + 1);
-            var config = new ServerConfig(dir.resolve(name), at.http, at.peer, false)
-                    .withStorage(StorageKind.ROCKSDB)
-                    .withMemory(MemoryLimit.ofMachine(StorageKind.ROCKSDB))
-                    .withResp(at.resp, null, Consistency.LINEARIZABLE, null);
+            var config = configOf(name, at);
             configs.add(config);
             founders.add(new Bootstrap.Founder(config.dir(), name, at.http, at.peer,
                     new RespAddresses(at.resp, null)));
