@@ -206,6 +206,24 @@ initial_heap_flag() { # FLAG …
   fi
 }
 
+# Succeeds if the cgroup of this process, of version 1 or 2, limits its memory to less than 384 MiB.
+is_small_container() {
+  local controllers path file bytes root=/sys/fs/cgroup
+  [ -r /proc/self/cgroup ] || return
+  while IFS=: read -r _ controllers path; do
+    case "$controllers" in memory | '') ;; *) continue ;; esac
+    # A container sees its own group at the root.
+    for file in "$root/$controllers"{"$path",}/memory.{max,limit_in_bytes}; do
+      if [ -r "$file" ] && read -r bytes <"$file" && [[ "$bytes" =~ ^[0-9]{1,9}$ ]] &&
+        [ "$bytes" -lt $((384 << 20)) ]; then return 0; fi
+    done
+  done </proc/self/cgroup
+  return 1
+}
+
+# The optimizing compiler, large pages and the usual initial heap take about 50 MB together.
+small_container_flags="-XX:TieredStopAtLevel=1 -XX:-UseTransparentHugePages -Xms16m"
+
 # Replaces this shell by the program.
 run_bell() { # JDK JAR ARGUMENT …
   local jdk="$1" jar="$2" cache user small large flags
@@ -221,6 +239,7 @@ run_bell() { # JDK JAR ARGUMENT …
   cache="$(aot_cache "$jar")"
   if [ ! -f "$cache" ]; then cache=""; fi
   user="$(user_flags)"
+  if is_small_container; then node_flags+=" $small_container_flags"; fi
   # `bell dev` passes these two variables on to its nodes. The name of the cache may have spaces, so it is not among the flags.
   unset BELL_AOT_CACHE
   if [ -z "${BELLWETHER_NODE_FLAGS:-}" ] && [ -n "$cache" ]; then export BELL_AOT_CACHE="$cache"; fi
@@ -228,12 +247,15 @@ run_bell() { # JDK JAR ARGUMENT …
   export BELLWETHER_NODE_FLAGS="${BELLWETHER_NODE_FLAGS:-$node_flags $aot_quiet$user} $always_flags"
 
   # For commands that contact a node: they start fast and use little memory.
-  small="$common_flags $aot_quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m $user"
+  small="$common_flags $aot_quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m"
+  small+=" -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining $user"
   # For commands on a stopped node: its tables may need as much memory here as in the node.
   large="$common_flags $aot_quiet -XX:+UseG1GC -XX:MaxRAMPercentage=75 $user"
 
   case "${1:-}" in
-    serve | redis-server) flags="$(heap_flag "$@") $BELLWETHER_NODE_FLAGS" cache="${BELL_AOT_CACHE:-}" ;;
+    serve | redis-server | back-to-redis)
+      flags="$(heap_flag "$@") $BELLWETHER_NODE_FLAGS" cache="${BELL_AOT_CACHE:-}"
+      ;;
     dev)
       flags="$small"
       # The program computes the heap of each node, which is at least this one.
@@ -245,7 +267,11 @@ run_bell() { # JDK JAR ARGUMENT …
     import | export) flags="$common_flags $aot_quiet -XX:+UseSerialGC -Xmx512m --sun-misc-unsafe-memory-access=allow $user" ;;
     recover | restore | check) flags="$large" ;;
     backup) if typed_option dir "$@" >/dev/null; then flags="$large"; else flags="$small"; fi ;;
-    *) flags="$small" ;;
+    *)
+      flags="$small"
+      # If memory runs out, the kernel must kill this command, and not the node beside it.
+      if is_small_container; then echo 1000 2>/dev/null >/proc/self/oom_score_adj || true; fi
+      ;;
   esac
   # The JVM reads this variable after its command line.
   # shellcheck disable=SC2086 # flags are words

@@ -1,7 +1,10 @@
 package org.bellwether.server.config;
 
 import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.bellwether.memory.MemoryBudget;
 
 /// Makes the [MemoryBudget] of a node from `--memory-limit`, or from the size of its machine. The JVM gets its heap
@@ -9,13 +12,23 @@ import org.bellwether.memory.MemoryBudget;
 public final class MemoryLimit {
     private static final long MIB = 1 << 20;
     static final long LIMIT_BYTES_MIN = 512 * MIB;
+    /// With less, the kernel kills a node while it starts, and no message says why.
+    private static final long START_BYTES_MIN = 80 * MIB;
 
     private MemoryLimit() {}
 
     /// RocksDB gets as much as the heap, if the machine has that much left. By default the heap is a quarter of the
     /// machine, so half of the machine is left to other programs.
+    ///
+    /// @throws IllegalArgumentException if the machine has too little memory to start a node
     public static MemoryBudget ofMachine(StorageKind kind) {
-        return ofMachine(kind, MemoryBudget.ofProcess().heapBytes(), machineBytes());
+        long machine = machineBytes();
+        if (machine < START_BYTES_MIN && machine + swapBytes() < START_BYTES_MIN) {
+            throw new IllegalArgumentException("this machine or container has " + machine / MIB
+                    + " MB of memory, which is too little to start a node. Give it 256 MB for"
+                    + " small data, or 512 MB for heavy load");
+        }
+        return ofMachine(kind, MemoryBudget.ofProcess().heapBytes(), machine);
     }
 
     static MemoryBudget ofMachine(StorageKind kind, long heap, long machine) {
@@ -69,8 +82,22 @@ public final class MemoryLimit {
 
     /// Returns the memory of the container, if it has a limit, else that of the machine.
     private static long machineBytes() {
-        return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
-                .getTotalMemorySize();
+        return system().getTotalMemorySize();
     }
 
+    /// Docker allows a container to swap even if its host has no swap space.
+    private static long swapBytes() {
+        try {
+            boolean hasNone = Files.readAllLines(Path.of("/proc/meminfo")).stream()
+                    .anyMatch(line -> line.matches("SwapTotal: +0 kB"));
+            if (hasNone) return 0;
+        } catch (IOException notLinux) {
+            // Only containers have such an allowance.
+        }
+        return system().getTotalSwapSpaceSize();
+    }
+
+    private static OperatingSystemMXBean system() {
+        return (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    }
 }
