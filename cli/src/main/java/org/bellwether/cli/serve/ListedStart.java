@@ -88,7 +88,7 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
                 .filter(host -> !peers.contains(host) && !host.equals(list.self())).toList();
         return strangers.isEmpty()
                 ? null
-                : new OtherClusterWatch(cluster.id(), strangers, secret).start();
+                : new OtherClusterWatch(cluster.id(), strangers, secret).start(!peers.isEmpty());
     }
 
     private static StartException cannotUse(Path dir, IOException broken) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Stops a node while a listed host that is none of its peers serves another cluster, as after an
 /// old volume has come back. It asks each such host until that has joined this node's cluster.
 final class OtherClusterWatch {
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final ClusterId own;
@@ -37,8 +37,14 @@ final class OtherClusterWatch {
 
     /// Returns why the node must not start. Otherwise it returns null, and watches from then on.
     @Nullable
-    String start() {
+    String start(boolean hasPeers) {
+        int asked = strangers.size();
         var refusal = findOtherCluster();
+        // As its own majority, the node would acknowledge writes beside the others.
+        if (!hasPeers && strangers.size() < asked) {
+            return "this node's data is from before its cluster grew, and the other listed nodes"
+                    + " have newer data. Give it an empty volume";
+        }
         if (refusal == null) Thread.ofPlatform().daemon().name("other-clusters").start(this::watch);
         return refusal;
     }

@@ -382,13 +382,14 @@ class ArchitectureTest {
                     .outside("com.sun.net.httpserver"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "frontend.tls"),
-            commands("cli.serve").uses("checks").uses("memory", "archive.resp")
+            commands("cli.serve").uses("checks", "server.transport").uses("memory", "archive.resp")
                     .uses("node.bootstrap", "server.declared", "server.offline", "archive.backups",
                             "archive.backups.format", "archive.backups.store", "raft")
                     .uses("server", "server.folder", "server.config", "frontend.tls",
                             "frontend.security", "text", "frontend", "etcd")
                     .outside(SLF4J),
-            cliPart("cli.standin").uses("cli.options", "cli.moving", "redis.dump", "redis.rdb")
+            cliPart("cli.standin")
+                    .uses("cli.options", "node.config", "cli.moving", "redis.dump", "redis.rdb")
                     .uses("cli.serve", "server", "server.folder", "server.config", "disk")
                     .uses("archive.importing", "archive.resp", "resp.config", "frontend.tls",
                             "frontend.security")

@@ -174,13 +174,21 @@ class NodeListTest {
         nodes = startAll();
         assertEquals(":3", ask(2, "INCR n"));
 
+        assertOldVolumeIsRefused(nodes.getFirst(), aside, "from before its cluster grew");
+
         for (int machine = 1; machine <= 3; machine++)
             loseVolume(nodes.get(machine - 1), machine);
-        loseVolume(startAll().getFirst(), 1);
-        Files.move(aside.resolve("old"), machines.folder(1));
+        assertOldVolumeIsRefused(startAll().getFirst(), aside, ":7401 serves cluster");
+    }
+
+    private void assertOldVolumeIsRefused(BellProcess first, Path aside, String why)
+            throws Exception {
+        stop(first);
+        loseVolume(first, 1);
+        machines.shell(1, "cp -a '%s' '%s'".formatted(aside.resolve("old"), machines.folder(1)));
         var old = startListed(1, secret);
         assertEquals(2, old.awaitExit());
-        assertTrue(old.text().contains(":7401 serves cluster"), old::text);
+        assertTrue(old.text().contains(why), old::text);
     }
 
     private List<BellProcess> startAll() throws IOException {
