@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.cli.options.ImageVolumes;
@@ -135,8 +136,8 @@ final class ServiceOptions {
         } else if (allowsEmptyPassword()) {
             warnings.accept(ALLOW_EMPTY_PASSWORD + " overrides " + names
                     + ", so clients need no password");
-        } else if (settings.password() instanceof Directive password) {
-            all.add(password);
+        } else {
+            all.add(Objects.requireNonNull(settings.password()));
             if (image == null || image.isOfBitnami(dir) || !keyword(FOLLOW).isEmpty()
                     || StartRecord.hasNode(dir))
                 return;
