@@ -132,7 +132,7 @@ class DropInImageTest {
         runRedis("--appendonly yes", "set job outdated", "save", "set job waiting");
         var volume = "--volume=" + machines.folder(1) + ":/bitnami/redis/data";
         var service = List.of(volume, "--env=REDIS_PASSWORD=secret",
-                "--env=REDIS_DISABLE_COMMANDS=FLUSHDB,FLUSHALL");
+                "--env=REDIS_DISABLE_COMMANDS=FLUSHDB,FLUSHALL", "--env=BELLWETHER_LISTEN=redis1");
         var first = startHealthy(1, service);
         assertEquals("waiting", ask(1, LOGIN + "getset job done"));
         first.kill();
@@ -140,8 +140,10 @@ class DropInImageTest {
         var redis = startHealthy(1, service, "/opt/bitnami/scripts/redis/run.sh", "--hz", "5");
         assertEquals("1001", redis.shell(USER_OF_NODE));
         assertContains("NOAUTH", ask(1, "get job"));
-        assertContains("ERR", ask(1, LOGIN + "flushdb"));
+        assertContains("NOPERM", ask(1, LOGIN + "flushdb"));
         assertContains("done", redis.shell("bell get job"));
+        // The name of a stopped service does not resolve.
+        Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n");
         goBack(redis, volume);
         assertEquals(1001,
                 Files.getAttribute(machines.folder(1).resolve("appendonly.aof"), "unix:uid"));
