@@ -13,6 +13,8 @@ import org.bellwether.tests.harness.BellProcess;
 
 /// A container of the drop-in image in runc, the runtime of Docker. Closing it kills it.
 final class DropInContainer implements AutoCloseable {
+    static final String IMAGE = "localhost/bellwether-drop-in";
+
     private static final int STOPPED_BY_SIGTERM = 143;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /// Each check starts processes.
@@ -24,10 +26,14 @@ final class DropInContainer implements AutoCloseable {
     /// @param network the words that run a program in the container's network
     /// @param options of `run-container`
     DropInContainer(List<String> network, List<String> options, String... command) {
+        this(IMAGE, network, options, command);
+    }
+
+    DropInContainer(String image, List<String> network, List<String> options, String... command) {
         var words = new ArrayList<>(List.of("src/test/containers/run-container", "--name", name,
                 "--env=JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1"));
         words.addAll(options);
-        words.add("localhost/bellwether-drop-in");
+        words.add(image);
         words.addAll(List.of(command));
         process = BellProcess.startAs(network, words.toArray(String[]::new));
     }

@@ -23,12 +23,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The drop-in image on three machines keeps a queue's jobs through what happens to small servers.
-/// It begins as a cluster that was grown by the steps of release 0.4.0, with that release's jar.
+/// It begins as a cluster that was grown by the steps of release 0.4.0, with that release's image.
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ThreeMachinesTest {
     private static final int APPLICATION = 4;
     private static final int SPARE = 5;
+    private static final String RELEASED = DropInContainer.IMAGE + "-41e19766";
     private static final String HEALTH_CHECK = "REDISCLI_AUTH=secret redis-cli -e exists health";
     /// A producer and a worker that use all nodes in turn, and write down their jobs.
     private static final String QUEUE = """
@@ -52,6 +53,14 @@ class ThreeMachinesTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void buildImage(@TempDir Path packages) throws Exception {
         DropInImageTest.buildImage(packages);
+        Packages.run(packages, "bash", "-ec", """
+                export JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1
+                ! buildah inspect --type image %s || exit 0
+                BELL_JAR=$(.ci/released-jar 41e19766)
+                git archive 41e19766 | tar -x -C "$PACKAGES"
+                install -D cli/target/sbom.json "$PACKAGES/cli/target/sbom.json"
+                sed -i 's|localhost/$1|&-41e19766|' "$PACKAGES/packaging/build"
+                "$PACKAGES/packaging/build" drop-in""".formatted(RELEASED));
     }
 
     @AfterEach
@@ -107,29 +116,29 @@ class ThreeMachinesTest {
     }
 
     private void startReleasedCluster() throws Exception {
-        var jar = Path
-                .of(Packages.run(dir, ".ci/released-jar", "41e19766").lines().toList().getLast());
-        var released = "--volume=" + jar + ":/opt/bellwether/lib/bell.jar:ro";
-        start(1, released, "--env=BELLWETHER_LISTEN=redis1");
+
+        start(1, RELEASED, "--env=BELLWETHER_LISTEN=redis1");
         nodes.get(1).awaitShell(HEALTH_CHECK);
         var token = nodes.get(1)
                 .shell("bell invite 2>/dev/null | grep -o 'BELLWETHER_TOKEN=[^ ]*'");
         for (int node = 2; node <= 3; node++)
-            start(node, released, "--env=BELLWETHER_LISTEN=redis" + node,
+            start(node, RELEASED, "--env=BELLWETHER_LISTEN=redis" + node,
                     "--env=BELLWETHER_JOIN=redis1:7401", "--env=" + token);
     }
 
     private void startListed(int node, String secret) throws IOException {
-        start(node, "--env=BELLWETHER_NODES=redis1,redis2,redis3", "--env=" + secret);
+        start(node, DropInContainer.IMAGE, "--env=BELLWETHER_NODES=redis1,redis2,redis3",
+                "--env=" + secret);
     }
 
-    private void start(int node, String... options) throws IOException {
+    private void start(int node, String image, String... options) throws IOException {
         var all = new ArrayList<>(List.of(options));
         all.add("--memory=512");
         all.add("--volume=" + Files.createDirectories(machines.folder(node)) + ":/data");
         all.add("--volume=" + dir.resolve("hosts") + ":/etc/hosts:ro");
-        nodes.put(node, new DropInContainer(machines.inNetworkOf(machineOfNode.get(node)), all,
-                "--requirepass", "secret"));
+        nodes.put(node,
+                new DropInContainer(image, machines.inNetworkOf(machineOfNode.get(node)), all,
+                        "--requirepass", "secret"));
     }
 
     private void writeHosts() throws IOException {
