@@ -9,7 +9,8 @@ case "${1:--}" in
 esac
 
 is_mounted() { # DIRECTORY
-  [ -n "$1" ] && { grep -qE "^([^ ]+ ){4}$1 " /proc/self/mountinfo || is_mounted "${1%/*}"; }
+  [ -n "$1" ] || return
+  grep -E "^([^ ]+ ){4}$1 " /proc/self/mountinfo | grep -qv ' - tmpfs ' || is_mounted "${1%/*}"
 }
 
 # Prints the data directory of another image, if it is on a volume. ImageVolumes has the same list.
@@ -29,6 +30,7 @@ user_of() { # DIRECTORY
   local owner
   owner="$(stat -c %u:%g "$1/bellwether" 2>/dev/null || stat -c %u:%g "$1")"
   case "$1 $owner" in
+    /bitnami/*" 999:"*) echo "$redis" ;; # a node of release 0.4.0
     /bitnami/*) echo "$bitnami" ;;
     *" 0:"*) echo "$redis" ;;
     *) echo "$owner" ;;

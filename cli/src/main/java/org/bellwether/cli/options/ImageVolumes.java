@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -32,10 +33,12 @@ public final class ImageVolumes {
 
     private final Path root;
     private final List<Path> mounts;
+    private final List<Path> durableMounts;
 
     private ImageVolumes(Path root) {
         this.root = root;
-        this.mounts = mountsIn(root);
+        this.mounts = mountsIn(root, _ -> true);
+        this.durableMounts = mountsIn(root, line -> !line.contains(" - tmpfs "));
     }
 
     /// Returns null outside the drop-in image.
@@ -44,10 +47,10 @@ public final class ImageVolumes {
         return root.isEmpty() ? null : new ImageVolumes(Path.of(root));
     }
 
-    private static List<Path> mountsIn(Path root) {
+    private static List<Path> mountsIn(Path root, Predicate<String> isWanted) {
         try {
             return new String(Files.readAllBytes(root.resolve("proc/self/mountinfo")), UTF_8)
-                    .lines().map(line -> line.split(" ", -1)[MOUNT_POINT_FIELD])
+                    .lines().filter(isWanted).map(line -> line.split(" ", -1)[MOUNT_POINT_FIELD])
                     .filter(point -> !point.matches("/|/(proc|sys|dev)(/.*)?"))
                     .map(point -> root.resolve(point.substring(1).replace("\\040", " "))).toList();
         } catch (IOException withoutProc) {
@@ -62,7 +65,7 @@ public final class ImageVolumes {
     /// Returns the data directories of other images that are on a volume.
     public List<Path> mounted() {
         return USUAL.stream().map(root::resolve).filter(Files::isDirectory)
-                .filter(dir -> mounts.stream().anyMatch(dir::startsWith)).toList();
+                .filter(dir -> durableMounts.stream().anyMatch(dir::startsWith)).toList();
     }
 
     public boolean isOfBitnami(Path dir) {

@@ -99,6 +99,7 @@ final class RedisHandover {
         if (last != null) {
             // The record may still be beside the node, and must leave with it.
             last.save();
+            requireImportedNames(last.files());
             return last.files();
         }
         if (RedisChecksums.storedIn(nodeDir).names().stream().allMatch(
@@ -106,6 +107,19 @@ final class RedisHandover {
             return RedisFiles.usualIn(dir);
         throw new Failure(Exit.NO, "the names of Redis's files are unknown. Start the node once"
                 + " with this release, stop it, and try again");
+    }
+
+    /// With its old options, Redis would load an imported file that the export does not replace.
+    private void requireImportedNames(RedisFiles files) throws IOException {
+        var replaced = files.named();
+        for (var name : RedisChecksums.storedIn(nodeDir).names()) {
+            if (Files.exists(dir.resolve(name)) && !replaced.contains(dir.resolve(name))) {
+                throw new Failure(Exit.NO, "the node's last start had other file names than Redis,"
+                        + " which may load the outdated " + name
+                        + ". Start the node once with Redis's"
+                        + " options, or move that file elsewhere. Nothing was changed");
+            }
+        }
     }
 
     private void requireUnchanged(RedisFiles files) throws IOException {
@@ -200,6 +214,8 @@ final class RedisHandover {
 
     private void report(RedisFiles files, ExportFile exported, Path aside) {
         exported.report(dir.resolve(files.dbfilename()));
+        if (dir.startsWith("/var/lib"))
+            System.out.println("Redis's official image reads /data; give it --dir " + dir);
         System.out.println("""
                 %s: the same, for `appendonly yes`
                 %s: the node and Redis's old files; delete it once Redis has your data

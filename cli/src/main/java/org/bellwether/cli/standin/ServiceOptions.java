@@ -81,7 +81,9 @@ final class ServiceOptions {
         var dir = chooseDir(command, added);
         addPassword(all, dir);
         // Bitnami's own configuration turns the AOF on.
-        if (image != null && image.isOfBitnami(dir) && !command.namesDir()
+        boolean isBitnami = variables.containsKey("REDIS_EXTRA_FLAGS")
+                || (image != null && image.isOfBitnami(dir));
+        if (isBitnami
                 && command.ofFiles().isEmpty() && RedisFiles.usualIn(dir).hasAof())
             all.addFirst(new Directive("appendonly", List.of(Bytes.utf8("yes")), "default"));
         var options = new RedisOptions(all, dir, !keyword(PROTECTED_MODE_DEFAULT).equals("no"),
@@ -102,7 +104,7 @@ final class ServiceOptions {
         }
         if (!follow.isEmpty()) return List.of();
         var ignored = new ArrayList<>(settings.names());
-        ignored.retainAll(ignoredSoFar(command.dir()));
+        ignored.retainAll(ignoredSoFar(dirWithNode(command)));
         // The variable must take over if the option is removed one day.
         var password = passwordIn(command.directives());
         if (password != null && password.length() > 0) ignored.removeAll(settings.passwordNames());
@@ -113,6 +115,14 @@ final class ServiceOptions {
                 .formatted(String.join(", ", ignored), FOLLOW));
         settings.ignore(ignored);
         return ignored;
+    }
+
+    /// The operator may have moved a node to the volume of the replaced image.
+    private Path dirWithNode(DirectiveReader command) {
+        if (image == null || command.namesDir() || StartRecord.hasNode(command.dir()))
+            return command.dir();
+        return image.mounted().stream().filter(StartRecord::hasNode).findFirst()
+                .orElse(command.dir());
     }
 
     private List<String> ignoredSoFar(Path dir) throws IOException {

@@ -99,6 +99,13 @@ class RedisHandoverTest {
     }
 
     @Test
+    void anImportedFileThatWouldStayInPlaceIsNamed() throws Exception {
+        serve("PING");
+        new StartRecord(RedisFiles.usualIn(dir), List.of()).save();
+        goBack(Exit.NO, "may load the outdated own.");
+    }
+
+    @Test
     void aNodeWithOtherVotersIsRefused() throws Exception {
         Bootstrap.createCluster(List.of(Bootstrap.firstNode(config(nodeDir, port), "n1"),
                 Bootstrap.firstNode(config(dir.resolve("other"), port + 3), "n2")));

@@ -134,6 +134,8 @@ class ServiceOptionsTest {
         assertNull(start().password());
         assertWarned("REDIS_PASSWORD, REDIS_TLS_ENABLED.");
 
+        Files.move(data.resolve("bellwether"), root.resolve(BITNAMI + "/bellwether"));
+        assertNull(start().password());
         variables.remove("REDIS_TLS_ENABLED");
         variables.put("BELLWETHER_IMAGE_SETTINGS", "yes");
         assertPassword("secret", start());
@@ -174,6 +176,12 @@ class ServiceOptionsTest {
     }
 
     @Test
+    void aTmpfsIsNoVolume() throws IOException {
+        append("proc/self/mountinfo", "3 1 0:9 / /" + BITNAMI + " rw - tmpfs tmpfs rw\n");
+        assertEquals(data, start().files().dir());
+    }
+
+    @Test
     void bellFindsANodeInAnyVolume() throws IOException {
         var dir = Files.createDirectory(mount("srv/state").resolve("redis"));
         var options = start("--dir", dir.toString());
@@ -187,6 +195,7 @@ class ServiceOptionsTest {
         var dump = append(BITNAMI + "/dump.rdb", "REDIS0010");
         assertEquals(dump, start().files().loaded());
         assertEquals(append(BITNAMI + "/appendonly.aof", ""), start().files().loaded());
+        assertTrue(start("--dir", root.resolve(BITNAMI).toString()).files().appendonly());
         variables.put("REDIS_AOF_ENABLED", "no");
         assertEquals(dump, start().files().loaded());
 
