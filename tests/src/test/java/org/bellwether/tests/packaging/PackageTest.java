@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Builds the packages, and uses them as `docs/installing.md` says. Their nodes run with the Java runtime of the package, and a jar
 /// that must contain all classes and files that are looked up by name.
@@ -45,9 +48,8 @@ class PackageTest {
     @BeforeAll
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     static void build() throws Exception {
-        // The image needs Debian's archive.
         if (Terminal.has("buildah")) {
-            run("packaging/build", "tar", "deb");
+            run("packaging/build", "tar", "deb", "image");
         } else {
             assertContains("left out the image: buildah is needed", run("packaging/build"));
         }
@@ -85,6 +87,43 @@ class PackageTest {
             assertContains("-XX:AOTCache=" + folder,
                     cluster.children().getFirst().info().commandLine().orElseThrow());
         }
+    }
+
+    /// The emulated CPU lacks AVX, and the node would crash in code that its builder has cached.
+    @Test
+    void archiveRunsOnAnOlderCpu(@TempDir Path dir) throws Exception {
+        assumeTrue(Terminal.has("qemu-x86_64") && System.getProperty("os.arch").equals("amd64"),
+                "not run: it needs x86-64 and qemu-user");
+        run("tar", "-C", dir.toString(), "--strip-components", "1", "-xzf",
+                built(".tar.gz").toString());
+        int port = Ports.row(2);
+        try (var node = BellProcess.startAs(List.of("env", "-C", dir + "/lib", "qemu-x86_64",
+                "-cpu", "Westmere,check=off", "runtime/bin/java", "@node.flags", "-Xmx512m",
+                "-XX:AOTMode=on", "-XX:AOTCache=bell.aot", "-jar", dir + "/lib/bell.jar"), "serve",
+                "--new", "--dir", "data", "--http", "127.0.0.1:" + port, "--peer",
+                "127.0.0.1:" + (port + 1))) {
+            Await.within(Duration.ofMinutes(10), node::text,
+                    () -> !node.isAlive() || node.text().contains("serving"));
+            assertTrue(node.isAlive(), node::text);
+            assertContains("created at revision", run(dir + "/bin/bell", "put", "k", "v", "--node",
+                    "127.0.0.1:" + port, "--timeout", "60s"));
+        }
+    }
+
+    /// Docker's classic image store reads only the first format.
+    @ParameterizedTest
+    @ValueSource(strings = {"docker-archive", "oci-archive"})
+    void imageFileHasBothFormats(String format, @TempDir Path dir) throws Exception {
+        assumeTrue(Terminal.has("buildah"), "not run: it needs buildah");
+        var buildah = "buildah --storage-driver vfs --root '%1$s/store' --runroot '%1$s/run' "
+                .formatted(dir);
+        assertContains("localhost/bellwether ", run("sh", "-ec", buildah + "pull -q \"$0\"; "
+                + buildah + "images; " + buildah + "rmi --all", format + ":" + built(".oci.tar")));
+    }
+
+    @Test
+    void debianPackageNamesItsGlibc() throws Exception {
+        assertContains("libc6 (>= 2.", run("dpkg-deb", "--field", deb().toString(), "Depends"));
     }
 
     @Test
