@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeJson;
+import org.bellwether.tests.harness.BashRunner;
 
 /// The release `bellwether`, in a namespace that enforces the restricted pod security standard.
 final class HelmRelease implements AutoCloseable {

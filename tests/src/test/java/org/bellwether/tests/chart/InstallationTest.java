@@ -2,7 +2,7 @@ package org.bellwether.tests.chart;
 
 import static org.bellwether.tests.chart.HelmRelease.VALUES;
 import static org.bellwether.tests.chart.HelmRelease.WAIT;
-import static org.bellwether.tests.chart.BashRunner.assertContains;
+import static org.bellwether.tests.harness.BashRunner.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.bellwether.tests.harness.BashRunner;
 import org.bellwether.tests.harness.BellProgram;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.bellwether.tests.harness.BashRunner;
 
 /// A producer and a worker in a pod of another namespace than the cluster's. See `jobs.py`.
 final class JobTraffic implements AutoCloseable {

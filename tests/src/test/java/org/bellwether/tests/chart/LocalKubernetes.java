@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.bellwether.tests.harness.BashRunner;
 import org.jspecify.annotations.Nullable;
 
 /// A Kubernetes of one kubelet with the current image, which `with-kubernetes` runs.
@@ -47,7 +48,7 @@ record LocalKubernetes(String dir, @Nullable Process process) implements AutoClo
                 trap 'buildah rm $container' EXIT
                 lib=$(buildah mount $container)/opt/bellwether/lib
                 install -m 644 "$(.ci/released-jar %s | tail -n 1)" $lib/bell.jar
-                rm $lib/bell.aot
+                rm $lib/bell.aot $lib/runtime/lib/lib{netty,rocksdb}*
                 buildah commit $container docker-archive:%s:%s
                 """.formatted(commit, archive, name));
         shell("default").run("ctr -n k8s.io images import " + archive + "; rm " + archive);

@@ -1,7 +1,7 @@
 package org.bellwether.tests.chart;
 
-import static org.bellwether.tests.chart.BashRunner.assertContains;
 import static org.bellwether.tests.chart.HelmRelease.WAIT;
+import static org.bellwether.tests.harness.BashRunner.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.cli.client.ClusterStatus.Row;
+import org.bellwether.tests.harness.BashRunner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

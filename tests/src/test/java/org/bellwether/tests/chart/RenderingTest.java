@@ -1,7 +1,7 @@
 package org.bellwether.tests.chart;
 
-import static org.bellwether.tests.chart.BashRunner.HOST;
-import static org.bellwether.tests.chart.BashRunner.assertContains;
+import static org.bellwether.tests.harness.BashRunner.HOST;
+import static org.bellwether.tests.harness.BashRunner.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

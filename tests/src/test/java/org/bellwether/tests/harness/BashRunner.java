@@ -1,4 +1,4 @@
-package org.bellwether.tests.chart;
+package org.bellwether.tests.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,36 +19,36 @@ import java.util.function.Predicate;
 ///
 /// @param prefix  the command that starts bash
 /// @param prelude lines before each script
-record BashRunner(List<String> prefix, String prelude) {
-    static final BashRunner HOST = new BashRunner(List.of(),
+public record BashRunner(List<String> prefix, String prelude) {
+    public static final BashRunner HOST = new BashRunner(List.of(),
             "PATH=\"${TEST_HELM:+${TEST_HELM%/*}:}$PATH\"\n");
     /// The kubelet takes up to 90 s to update the files of a pod.
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     /// Each try starts a process.
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    record Finished(int exitCode, String output, String errors) {}
+    public record Finished(int exitCode, String output, String errors) {}
 
-    static void assertContains(String part, String output) {
+    public static void assertContains(String part, String output) {
         assertTrue(output.contains(part), () -> "no '" + part + "' in:\n" + output);
     }
 
     /// Returns the standard output of a script that must succeed.
-    String run(String script) {
+    public String run(String script) {
         var done = attempt(script);
         assertEquals(0, done.exitCode(), () -> script + "\n" + done);
         return done.output();
     }
 
     /// Returns all output of a script that must fail.
-    String refusal(String script) {
+    public String refusal(String script) {
         var done = attempt(script);
         assertNotEquals(0, done.exitCode(), () -> script + "\n" + done);
         return done.output() + done.errors();
     }
 
     /// Repeats a script until it succeeds with a wanted output, and returns that.
-    String await(String script, Predicate<String> isWanted) {
+    public String await(String script, Predicate<String> isWanted) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             var done = attempt(script);
@@ -59,7 +59,7 @@ record BashRunner(List<String> prefix, String prelude) {
         }
     }
 
-    Finished attempt(String script) {
+    public Finished attempt(String script) {
         var command = new ArrayList<>(prefix);
         command.addAll(List.of("bash", "-euo", "pipefail", "-c", prelude + script));
         try {

@@ -1,0 +1,55 @@
+package org.bellwether.tests.compose;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.tests.harness.BashRunner;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Gives a class an engine with both images, and each of its tests an empty Compose project.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+abstract class ComposeFixture {
+    @AutoClose
+    private Podman podman;
+    private Path project;
+    BashRunner shell;
+
+    @BeforeAll
+    @Timeout(value = 40, unit = TimeUnit.MINUTES)
+    void startEngine(@TempDir Path dir) throws IOException {
+        podman = Podman.start(dir.resolve("engine"));
+        Images.loadInto(podman, dir);
+    }
+
+    @BeforeEach
+    void createProject(@TempDir Path dir) throws IOException {
+        project = Files.createDirectory(dir.resolve("shop"));
+        shell = podman.shellIn(project);
+    }
+
+    @AfterEach
+    void removeProject() {
+        shell.run("""
+                docker compose logs >>'%s' || true
+                docker rm --all --force --time 0
+                docker volume rm --all"""
+                .formatted(Path.of("target/compose.log").toAbsolutePath()));
+    }
+
+    void write(String file, String text) throws IOException {
+        Files.writeString(project.resolve(file), text);
+    }
+
+    void up(String composeFile) throws IOException {
+        write("compose.yaml", composeFile);
+        shell.run("docker compose up -d");
+    }
+}

@@ -1,0 +1,169 @@
+package org.bellwether.tests.compose;
+
+import static org.bellwether.tests.harness.BashRunner.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The files and commands of "Coming from Redis" work as they stand. After each step, an
+/// application with an unchanged URL and password finds all its jobs, and adds one.
+@Tag("long")
+class ComposeTest extends ComposeFixture {
+    private static final String ONE_NODE = "Change one line";
+    private static final String THREE_NODES = "Grow into three nodes";
+    private static final String REDIS = "localhost/redis:7";
+    private static final String APPLICATION = "docker run --rm --network shop_default"
+            + " --entrypoint redis-cli -e REDISCLI_AUTH=secret " + REDIS + " -e -h redis ";
+
+    private final List<String> jobs = new ArrayList<>();
+
+    /// The image has the machine's Redis, with the user and the directory of the official one.
+    @BeforeEach
+    void createRedisImage() throws IOException {
+        jobs.clear();
+        write(".env", "REDIS_PASSWORD=secret\n");
+        shell.run("""
+                install -d -o 999 -g 999 data
+                programs=(/usr/bin/redis-{server,cli})
+                libraries=$(ldd "${programs[@]}" | grep -o '/[^ ]* ' | sort -u)
+                tar -chf redis.tar data "${programs[@]}" $libraries
+                docker import -c USER=999:999 -c WORKDIR=/data -c 'ENTRYPOINT=["redis-server"]' \\
+                  redis.tar %s""".formatted(REDIS));
+    }
+
+    @Test
+    void jobsMoveFromRedisToOneNode_toThree_andBack() throws IOException {
+        var oneNode = blocks(ONE_NODE, "yaml").getFirst();
+        up(withImage(oneNode, REDIS));
+        useQueue("redis");
+        up(oneNode);
+        useQueue("imported");
+        shell.run(inline("docker compose exec"));
+
+        shell.run(blocks(THREE_NODES, "sh").getFirst());
+        up(blocks(THREE_NODES, "yaml").getFirst());
+        failOver();
+        loseVolumes("redis");
+        awaitThreeVoters();
+        useQueue("volume-lost");
+        upgrade();
+
+        shell.run(blocks("Go back to one node", "sh").getFirst());
+        restore(oneNode);
+        shell.run("docker volume rm shop_redis2 shop_redis3");
+        useQueue("alone");
+
+        var said = shell.run(blocks("Go back to Redis", "sh").getFirst());
+        assertContains(inline("You can start"), said);
+        restore(withImage(oneNode, REDIS));
+        useQueue("back");
+    }
+
+    @Test
+    void aLostMajorityIsUnhealthy_untilItIsRecovered() throws IOException {
+        write("compose.yaml", blocks(ONE_NODE, "yaml").getFirst());
+        shell.run(blocks(THREE_NODES, "sh").getFirst());
+        up(blocks(THREE_NODES, "yaml").getFirst());
+        awaitThreeVoters();
+        useQueue("new");
+        // This read also makes sure that the survivor has the job.
+        var check = "docker healthcheck run shop-redis3-1";
+        shell.await(check, _ -> true);
+
+        loseVolumes("redis", "redis2");
+        shell.await(check + " || true", "unhealthy"::equals);
+        shell.run("docker compose stop redis3");
+        shell.run(inline("docker compose run --rm SERVICE").replace("SERVICE", "redis3"));
+        shell.run("docker compose start redis3");
+        awaitThreeVoters();
+        useQueue("recovered");
+    }
+
+    @Test
+    void aServiceOfBitnamiKeepsItsPasswordAndItsVolume() throws IOException {
+        up(blocks(ONE_NODE, "yaml").getFirst().replace(":/data", ":" + inline("/bitnami/"))
+                .replaceAll("command: .*", "environment: [REDIS_PASSWORD]"));
+        useQueue("first");
+        assertContains("NOAUTH", shell.run("docker compose exec redis valkey-cli ping"));
+        shell.run("docker compose down; docker compose up -d");
+        useQueue("second");
+    }
+
+    private void failOver() throws IOException {
+        awaitThreeVoters();
+        for (var line : blocks(THREE_NODES, "sh").getLast().lines().toList()) {
+            shell.run(line);
+            useQueue("failover");
+        }
+        awaitThreeVoters();
+    }
+
+    private void upgrade() throws IOException {
+        var next = Images.DROP_IN + ":next";
+        shell.run("docker tag " + Images.DROP_IN + " " + next);
+        write("compose.yaml", withImage(blocks(THREE_NODES, "yaml").getFirst(), next));
+        shell.run(blocks("Upgrade", "sh").getFirst());
+        assertEquals(List.of(next, next, next),
+                shell.run("docker ps --format '{{.Image}}'").lines().toList());
+        useQueue("upgraded");
+    }
+
+    private void loseVolumes(String... services) {
+        for (var service : services)
+            shell.run(
+                    "docker rm -f -t 0 shop-%1$s-1; docker volume rm shop_%1$s".formatted(service));
+        shell.run("docker compose up -d " + String.join(" ", services));
+    }
+
+    private void restore(String composeFile) throws IOException {
+        write("compose.yaml", composeFile);
+        shell.run(inline("docker compose up -d --remove"));
+    }
+
+    private void awaitThreeVoters() {
+        shell.await("docker compose exec redis bell status",
+                said -> said.contains("3 of 3 voters are up"));
+    }
+
+    /// Uses a sorted set, so that it can repeat a write whose outcome is unknown.
+    private void useQueue(String step) {
+        assertEquals(jobs,
+                shell.await(APPLICATION + "zrange jobs 0 -1", _ -> true).lines().toList(), step);
+        jobs.add(step + jobs.size());
+        shell.await(APPLICATION + "zadd jobs " + jobs.size() + " " + jobs.getLast(), _ -> true);
+    }
+
+    private static String withImage(String composeFile, String image) {
+        return composeFile.replaceAll("image: \\S+", "image: " + image);
+    }
+
+    private static List<String> blocks(String heading, String language) throws IOException {
+        var section = matches("(?s)\n## " + heading + "\n(.*?)\n##", page()).getFirst();
+        return matches("(?s)```" + language + "\n(.*?)```", section);
+    }
+
+    /// Returns the first code in the page's sentences that has this beginning.
+    private static String inline(String beginning) throws IOException {
+        return matches("`(" + Pattern.quote(beginning) + "[^`]*)`", page()).getFirst();
+    }
+
+    private static List<String> matches(String pattern, String text) {
+        var found = Pattern.compile(pattern).matcher(text).results().map(each -> each.group(1))
+                .toList();
+        assertNotEquals(List.of(), found, pattern);
+        return found;
+    }
+
+    private static String page() throws IOException {
+        return Files.readString(Path.of("../docs/coming-from-redis.md"));
+    }
+}

@@ -1,0 +1,78 @@
+package org.bellwether.tests.compose;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BashRunner;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.transport.Ports;
+
+/// Builds both images as a user does: with Compose, from a Git URL. The result is kept until a
+/// file of the checkout changes. `-Dbellwether.images=DIR` takes the `*.tar` files in DIR instead,
+/// such as those of `packaging/build`.
+final class Images {
+    static final String DROP_IN = "localhost/bellwether-drop-in";
+    static final String SERVER = "localhost/bellwether";
+    private static final Path KEPT = Path.of("target/images").toAbsolutePath();
+    private static final String BUILDS = """
+            services:
+              drop-in:
+                image: %2$s
+                build: {context: "%1$s", args: [BASE=localhost/base], network: host}
+              server:
+                image: %3$s
+                build: {context: "%1$s", args: [BASE=localhost/base], network: host, target: server}
+            """;
+
+    private Images() {}
+
+    /// Gives an engine both images, with the tags `latest` and the project's version.
+    ///
+    /// @param work for temporary files
+    static void loadInto(Podman podman, Path work) throws IOException {
+        var given = System.getProperty("bellwether.images");
+        podman.shellIn(Path.of(".")).run("""
+                version=$(sed -n 's|.*<revision>\\(.*\\)</revision>|\\1|p' pom.xml)
+                for file in '%s'/*.tar; do
+                  name=$(docker load -q -i "$file" | grep -o 'localhost/.*')
+                  docker tag "$name" "${name%%:*}":{latest,$version}
+                done""".formatted(given == null ? ofCheckout(work) : given));
+    }
+
+    private static Path ofCheckout(Path work) throws IOException {
+        var tree = BashRunner.HOST.run("""
+                export GIT_DIR='%s/bellwether.git'
+                git init -q --bare -b trial
+                git --work-tree=. add --all
+                git --work-tree=. -c user.name=test -c user.email=test@localhost commit -qm Trial
+                git write-tree""".formatted(work));
+        var images = KEPT.resolve(tree);
+        if (!Files.exists(images)) build(work, images);
+        return images;
+    }
+
+    private static void build(Path work, Path images) throws IOException {
+        int port = Ports.row(1);
+        Files.writeString(work.resolve("compose.yaml"), BUILDS
+                .formatted("git://127.0.0.1:" + port + "/bellwether.git#trial", DROP_IN, SERVER));
+        var base = BashRunner.HOST.run("tests/src/test/containers/base-image");
+        try (var podman = Podman.start(work.resolve("builder"), "--online");
+                var git = BellProcess.startAs(List.of("git"), "daemon", "--verbose", "--export-all",
+                        "--listen=127.0.0.1", "--port=" + port, "--base-path=" + work)) {
+            Await.until(git::text, () -> git.text().contains("Ready"));
+            podman.shellIn(work).run("""
+                    docker import '%1$s' localhost/base
+                    # Compose clones as Git for Windows does.
+                    export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=core.autocrlf GIT_CONFIG_VALUE_0=true
+                    # One after the other, so that the second finds the first stage in the cache.
+                    for image in drop-in server; do docker compose build $image; done 2>&1 |
+                      tee '%2$s.log'
+                    rm -rf '%2$s' && mkdir -p '%2$s/new' && cd '%2$s'
+                    docker save -o new/drop-in.tar %3$s
+                    docker save -o new/server.tar %4$s
+                    mv new '%5$s'""".formatted(base, KEPT, DROP_IN, SERVER, images));
+        }
+    }
+}
