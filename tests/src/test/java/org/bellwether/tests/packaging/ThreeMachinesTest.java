@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.cli.Typed;
@@ -17,6 +18,7 @@ import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.Machines;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,8 +35,8 @@ class ThreeMachinesTest {
     private static final String HEALTH_CHECK = "REDISCLI_AUTH=secret redis-cli -e exists health";
     /// A producer and a worker that use all nodes in turn, and write down their jobs.
     private static final String QUEUE = """
-            cd '%s'; export REDISCLI_AUTH=secret
-            ask() { redis-cli -e -h "$(awk "/redis$((n %% 3 + 1))/ { print \\$1 }" hosts)" "$@"; }
+            export REDISCLI_AUTH=secret
+            ask() { redis-cli -e -h "$(awk "/redis$((n % 3 + 1))/ { print \\$1 }" hosts)" "$@"; }
             for ((n = 0; ; n++)); do
               [ -e drain ] || { ask lpush queue:default $n && echo $n >>added; }
               ask brpop queue:default 0.1 >>done
@@ -63,6 +65,12 @@ class ThreeMachinesTest {
                 "$PACKAGES/packaging/build" drop-in""".formatted(RELEASED));
     }
 
+    @BeforeEach
+    void createNetwork() throws Exception {
+        machines = Machines.withOwnSystems(dir, SPARE);
+        writeHosts();
+    }
+
     @AfterEach
     void removeContainers() {
         nodes.values().forEach(DropInContainer::close);
@@ -71,55 +79,54 @@ class ThreeMachinesTest {
 
     @Test
     void noAcknowledgedJobIsLost() throws Exception {
-        machines = Machines.withOwnSystems(dir, SPARE);
-        writeHosts();
+
         startReleasedCluster();
         Files.createFile(dir.resolve("added"));
-        machines.startScript(APPLICATION, QUEUE.formatted(dir));
+        machines.startScript(APPLICATION, "cd '" + dir + "'\n" + QUEUE);
         awaitRecovery(1);
 
         var secret = Typed.run(0, "ca", "secret").strip();
         for (int node = 1; node <= 3; node++) {
-            nodes.get(node).stop();
+            container(node).stop();
             startListed(node, secret);
             awaitRecovery(node);
         }
         awaitLog(1, "has adopted the secret");
-        nodes.get(1).awaitShell("bell upgrade");
+        container(1).awaitShell("bell upgrade");
 
         for (int node = 1; node <= 3; node++) {
-            nodes.get(node).kill();
+            container(node).kill();
             awaitJobs();
             Folders.delete(machines.folder(node));
             if (node == 1) {
                 startListed(node, Typed.run(0, "ca", "secret").strip());
                 awaitLog(node, "all nodes need the same secret");
-                nodes.get(node).kill();
+                container(node).kill();
             }
             startListed(node, secret);
             awaitRecovery(node);
         }
 
-        nodes.get(2).kill();
+        container(2).kill();
         machineOfNode.put(2, SPARE);
         writeHosts();
         startListed(2, secret);
         awaitRecovery(2);
-        nodes.get(1).kill();
+        container(1).kill();
         awaitJobs();
 
         Files.createFile(dir.resolve("drain"));
         Await.until(() -> "lost jobs: " + missingJobs(), () -> missingJobs().isEmpty());
         System.out.println(lines("added").size() + " jobs, none lost");
-        nodes.get(2).kill();
-        nodes.get(3).awaitShell("! " + HEALTH_CHECK);
+        container(2).kill();
+        container(3).awaitShell("! " + HEALTH_CHECK);
     }
 
     private void startReleasedCluster() throws Exception {
 
         start(1, RELEASED, "--env=BELLWETHER_LISTEN=redis1");
-        nodes.get(1).awaitShell(HEALTH_CHECK);
-        var token = nodes.get(1)
+        container(1).awaitShell(HEALTH_CHECK);
+        var token = container(1)
                 .shell("bell invite 2>/dev/null | grep -o 'BELLWETHER_TOKEN=[^ ]*'");
         for (int node = 2; node <= 3; node++)
             start(node, RELEASED, "--env=BELLWETHER_LISTEN=redis" + node,
@@ -137,9 +144,12 @@ class ThreeMachinesTest {
         all.add("--volume=" + Files.createDirectories(machines.folder(node)) + ":/data");
         all.add("--volume=" + dir.resolve("hosts") + ":/etc/hosts:ro");
         nodes.put(node,
-                new DropInContainer(image, machines.inNetworkOf(machineOfNode.get(node)), all,
+                new DropInContainer(image,
+                        machines.inNetworkOf(machineOfNode.getOrDefault(node, node)), all,
                         "--requirepass", "secret"));
     }
+
+    private DropInContainer container(int node) { return Objects.requireNonNull(nodes.get(node)); }
 
     private void writeHosts() throws IOException {
         var hosts = new StringBuilder("127.0.0.1 localhost\n");
@@ -149,12 +159,12 @@ class ThreeMachinesTest {
     }
 
     private void awaitLog(int node, String text) {
-        Await.until(nodes.get(node)::log, () -> nodes.get(node).log().contains(text));
+        Await.until(container(node)::log, () -> container(node).log().contains(text));
     }
 
     private void awaitRecovery(int node) {
-        nodes.get(node).awaitShell(HEALTH_CHECK);
-        nodes.get(node).awaitShell("bell status | grep '3 of 3 voters are up'");
+        container(node).awaitShell(HEALTH_CHECK);
+        container(node).awaitShell("bell status | grep '3 of 3 voters are up'");
         awaitJobs();
     }
 
