@@ -16,15 +16,6 @@ final class Images {
     static final String DROP_IN = "localhost/bellwether-drop-in";
     static final String SERVER = "localhost/bellwether";
     private static final Path KEPT = Path.of("target/images").toAbsolutePath();
-    private static final String BUILDS = """
-            services:
-              drop-in:
-                image: %2$s
-                build: {context: "%1$s", args: [BASE=localhost/base], network: host}
-              server:
-                image: %3$s
-                build: {context: "%1$s", args: [BASE=localhost/base], network: host, target: server}
-            """;
 
     private Images() {}
 
@@ -55,8 +46,16 @@ final class Images {
 
     private static void build(Path work, Path images) throws IOException {
         int port = Ports.row(1);
-        Files.writeString(work.resolve("compose.yaml"), BUILDS
-                .formatted("git://127.0.0.1:" + port + "/bellwether.git#trial", DROP_IN, SERVER));
+        var url = "git://127.0.0.1:" + port + "/bellwether.git#trial";
+        Files.writeString(work.resolve("compose.yaml"), """
+                services:
+                  drop-in:
+                    image: %s
+                    build: &build {context: "%s", args: [BASE=localhost/base], network: host}
+                  server:
+                    image: %s
+                    build: {<<: *build, target: server}
+                """.formatted(DROP_IN, url, SERVER));
         var base = BashRunner.HOST.run("tests/src/test/containers/base-image");
         try (var podman = Podman.start(work.resolve("builder"), "--online");
                 var git = BellProcess.startAs(List.of("git"), "daemon", "--verbose", "--export-all",
