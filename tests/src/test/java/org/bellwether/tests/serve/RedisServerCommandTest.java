@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -168,7 +169,7 @@ class RedisServerCommandTest {
     private void killDuringPop(BellProcess node, Jedis client) throws IOException {
         try (var worker = new Socket()) {
             worker.setReceiveBufferSize(1024);
-            worker.connect(new InetSocketAddress("127.0.0.1", port));
+            worker.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             worker.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.UTF_8));
             Await.until(node::text, () -> client.llen("jobs") == 0);
             node.signal("KILL");
