@@ -1,6 +1,7 @@
 package org.bellwether.cli.backup;
 
 import java.nio.file.Path;
+import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.Shell;
 import org.bellwether.server.folder.FolderOwner;
 
@@ -10,6 +11,8 @@ final class NextStep {
 
     /// @param options further options of `bell serve`, each after a space
     static String start(Path dir, FolderOwner owner, String options) {
+        if (ImageVolumes.of(System.getenv()) != null)
+            return "start its service, as in: docker compose up -d";
         var user = owner.user();
         var serve = "bell serve --dir " + Shell.quote(dir.toString()) + options;
         if (user == null) return "start it with: " + serve;

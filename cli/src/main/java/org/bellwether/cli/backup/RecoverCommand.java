@@ -119,6 +119,7 @@ public final class RecoverCommand implements Runnable {
                 """
                         on the machines of all other old nodes, disable the service before they return: \
                         systemctl disable --now bellwether
+                        empty nodes may keep running. If the cluster had scheduled backups, schedule them again
                           an old node stops by itself only once it reaches this node at %s"""
                         .formatted(done.self().peer()));
         System.out.println(NextStep.start(dir, owner, ""));

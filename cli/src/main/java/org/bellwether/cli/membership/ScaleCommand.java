@@ -55,7 +55,7 @@ public final class ScaleCommand implements Runnable {
                     .map(row -> Address.parse(row.http())).toList());
             for (var node : leaving) {
                 remove(client, node);
-                System.out.println(node.name() + " is removed");
+                System.out.println(node.name() + " is removed (" + node.http() + ")");
                 if (status.hasAuthority()) System.out.println(MembershipRequests.KEEPS_KEY);
             }
         }

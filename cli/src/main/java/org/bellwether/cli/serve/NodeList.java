@@ -41,9 +41,9 @@ record NodeList(List<String> hosts, String self) {
             if (own.size() == 1) return new NodeList(hosts, own.getFirst());
             if (own.size() > 1) {
                 throw new Failure(Exit.USAGE, String.join(" and ", own)
-                        + " all lead to this machine."
-                        + " List one name for each node, or choose this node's with --listen"
-                        + " (BELLWETHER_LISTEN)");
+                        + " lead to this machine."
+                        + " List a name of its own for each node, not one that they share, or"
+                        + " choose this node's with --listen (BELLWETHER_LISTEN)");
             }
             if (remembered != null && hosts.contains(remembered))
                 return new NodeList(hosts, remembered);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
 import org.bellwether.checks.SelfCheck;
@@ -36,6 +37,8 @@ final class SecretAdoption {
     private static final String PATH = "/v1/security";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    /// A rolling restart passes through obstacles that need no operator.
+    private static final Duration QUIET_TIME = Duration.ofSeconds(15);
 
     private final Logger log = LoggerFactory.getLogger("bell");
     private final Path dir;
@@ -63,9 +66,14 @@ final class SecretAdoption {
 
     private void run(Server server) {
         String logged = null;
+        String last = null;
+        long sinceNanos = 0;
         while (wantedFingerprint() != null && !isInEffect(server)) {
             var obstacle = step(server);
-            if (obstacle != null && !obstacle.equals(logged)) {
+            if (!Objects.equals(obstacle, last)) sinceNanos = System.nanoTime();
+            last = obstacle;
+            if (obstacle != null && !obstacle.equals(logged)
+                    && System.nanoTime() - sinceNanos > QUIET_TIME.toNanos()) {
                 log.warn("the cluster has not adopted this node's secret yet: {}", obstacle);
                 if (logged == null) addCheckTo(server);
                 logged = obstacle;
@@ -121,7 +129,8 @@ final class SecretAdoption {
                 if (!fingerprint.equals(status.get("wanted_fingerprint")))
                     return member.http() + " has another secret, or none";
             } catch (Failure silent) {
-                return member.http() + " does not answer as a member. If it has lost its data, run"
+                return member.http()
+                        + " does not answer as a member. Only if it has lost its data, run"
                         + " `bell remove " + member.name() + "`; it then joins again";
             }
         }
