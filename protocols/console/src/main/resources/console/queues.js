@@ -58,8 +58,9 @@ function cellsOf(queue, stepMillis) {
 function Coverage({all, auto, prefixes, exclude, kept_pops}) {
   if (!all && !auto && prefixes.length === 0) return html`<p class="quiet">Redelivery is off.</p>`;
   const listed = words => html`<span class="data">${words.join(' ')}</span>`;
-  return html`<p class="quiet">Redelivery is on for ${all ? 'all queues' : html`${auto && 'known libraries and blocking pops'}${
-    auto && prefixes.length > 0 && ', and for '}${listed(prefixes)}`}${
+  const known = auto ? `known libraries and blocking pops${prefixes.length > 0 ? ', and for ' : ''}` : '';
+  const start = `Redelivery is on for ${all ? 'all queues' : known}`;
+  return html`<p class="quiet">${start}${listed(all ? [] : prefixes)}${
     exclude.length > 0 && html`, except ${listed(exclude)}`} · ${counted(kept_pops, 'pop')} awaiting confirmation</p>`;
 }
 
