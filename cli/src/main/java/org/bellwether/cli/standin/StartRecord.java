@@ -12,7 +12,7 @@ import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.server.folder.DataFolder;
 import org.jspecify.annotations.Nullable;
 
-/// What a start of `bell redis-server` leaves for the next one, and for `bell back-to-redis`.
+/// The saved options of `bell redis-server`, for its next start and for `bell back-to-redis`.
 ///
 /// A node without this file is of release 0.4.0. So that a crash cannot make a new node look like
 /// that, the file is written first, and waits beside the node's directory until the node exists.
