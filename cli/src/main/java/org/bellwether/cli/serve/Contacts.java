@@ -41,4 +41,6 @@ record Contacts(List<Address> nodes, Credentials credentials, @Nullable Authorit
     public String toString() {
         return "Contacts" + nodes;
     }
+
+    List<String> names() { return nodes.stream().map(Address::toString).toList(); }
 }

@@ -64,6 +64,8 @@ record Founding(NewNode node, UUID id) implements WaitingNode.FirstNode {
                 conflict("there is a cluster already, which this node joins by itself: " + detail);
             case BootstrapReply.Waiting other when other.hasData() ->
                 conflict(address + " has data, which the cluster gets once all nodes run");
+            case BootstrapReply.Waiting other when other.isRemoved() ->
+                conflict(address + " was removed from a cluster, and still has its data");
             case BootstrapReply.Waiting other -> other.isBusy() && !other.id().equals(id)
                     ? conflict(address + " is creating or joining a cluster")
                     : null;

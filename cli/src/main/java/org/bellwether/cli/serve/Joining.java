@@ -71,7 +71,7 @@ final class Joining {
         if (node.options().restore() != null) BackupRestore.discardUnfinished(config.dir());
         var nonce = nonce();
         var files = new JoinFiles(config.dir());
-        var state = new EmptyNode(nonce, contacts.nodes().stream().map(Address::toString).toList(),
+        var state = new EmptyNode(nonce, contacts.names(),
                 files.reservation(), files::saveReservation);
         // `bell` on this machine finds the data directory by this open file.
         try (var _ = Files.newInputStream(config.dir().resolve(JoinFiles.NONCE))) {

@@ -1,15 +1,12 @@
 package org.bellwether.cli.serve;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
-import org.bellwether.api.Address;
-import org.bellwether.api.Member;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.node.bootstrap.EmptyNode;
@@ -22,9 +19,9 @@ import org.slf4j.Logger;
 
 /// The start of a node with `--nodes`, beyond what `--bootstrap` does.
 ///
-/// A one-node cluster can get a list at any time, and so can the data just imported from Redis. Two
-/// of them would serve different data under one name. So such a node first waits until all other
-/// listed nodes run and are empty. A file then notes the list, and later starts do not wait.
+/// The only member of a cluster is its own majority, and its disk cannot tell whether another listed
+/// node serves under the same name: it may be an old copy, or one of two imports from Redis. So it
+/// waits at each start, until all other listed nodes run and are empty or removed.
 record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
     private static final String FILE = "nodes";
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
@@ -33,48 +30,58 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
     /// files of Redis.
     boolean wasMember() { return Files.exists(dir.resolve(FILE)); }
 
-    /// Returns when the node in the directory may serve.
-    ///
-    /// @param hasJoined whether this process has joined the listed cluster, or has created it
-    SecretAdoption prepare(NewNode node, boolean hasJoined) throws StartException {
-        var file = dir.resolve(FILE);
-        var content = list + "\n";
+    SecretAdoption adoption() throws StartException {
         try {
-            boolean isNewList = !wasMember() || !Files.readString(file).equals(content);
-            if (isNewList && (hasJoined || awaitOthersIfAlone(node)))
-                AtomicFile.replace(file, content.getBytes(StandardCharsets.UTF_8));
             return new SecretAdoption(dir, secret);
         } catch (IOException broken) {
             throw cannotUse(dir, broken);
         }
     }
 
-    /// Returns false if the log does not tell whether the node is alone.
-    private boolean awaitOthersIfAlone(NewNode node) throws StartException {
-        Member alone;
-        try {
-            alone = SoleMember.in(dir);
-        } catch (StartException reportedByTheStart) {
-            return false;
-        }
-        if (alone != null) awaitEmptyNodes(node, alone.id().uuid());
-        return true;
+    /// Tells the others that this node was removed, until the result is closed.
+    WaitingNode answerAsRemoved(NewNode node) throws StartException {
+        return answer(node, EmptyNode.removed(UUID.randomUUID(), node.contacts().names()));
     }
 
-    private void awaitEmptyNodes(NewNode node, UUID id) throws StartException {
-        log.info("this node has data, and serves it once the others of {} run and are empty", list);
-        var state = EmptyNode.withData(id,
-                node.contacts().nodes().stream().map(Address::toString).toList());
+    /// Returns a check that blocks until the node may serve.
+    ///
+    /// @param hasJoined whether this process has joined the listed cluster, or has created it
+    FolderCluster.Check check(NewNode node, boolean hasJoined) {
+        return cluster -> {
+            if (!hasJoined && cluster.peers().isEmpty()) awaitOthers(node);
+            noteMembership();
+            return hasJoined ? null : refusalOf(cluster);
+        };
+    }
+
+    private void awaitOthers(NewNode node) throws StartException {
+        if (list.hosts().size() == 1) return;
+        log.info(
+                "this node has data, and serves it once the others of {} run and are empty. If they"
+                        + " are gone for good, list only {}",
+                list, list.self());
+        var state = EmptyNode.withData(UUID.randomUUID(), node.contacts().names());
         var attempts = new UnattendedStart(node, state, log);
-        try (var _ = WaitingNode.open(node.config(), state, new Founding(node, id))) {
+        try (var _ = answer(node, state)) {
             while (!attempts.attempt())
                 LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         }
     }
 
+    private static WaitingNode answer(NewNode node, EmptyNode state) throws StartException {
+        return WaitingNode.open(node.config(), state, new Founding(node, state.reply().id()));
+    }
+
+    private void noteMembership() throws StartException {
+        try {
+            if (!wasMember()) AtomicFile.replace(dir.resolve(FILE), new byte[0]);
+        } catch (IOException broken) {
+            throw cannotUse(dir, broken);
+        }
+    }
+
     /// Compares the members with the list. A shorter one removes no node, because it may be a mistake.
-    @Nullable
-    String refusalOf(FolderCluster cluster) {
+    private @Nullable String refusalOf(FolderCluster cluster) {
         var peers = cluster.peers().stream()
                 .map(peer -> peer.peer().host().toLowerCase(Locale.ROOT)).toList();
         var unlisted = peers.stream().filter(host -> !list.hosts().contains(host)).toList();
@@ -88,7 +95,7 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
                 .filter(host -> !peers.contains(host) && !host.equals(list.self())).toList();
         return strangers.isEmpty()
                 ? null
-                : new OtherClusterWatch(cluster.id(), strangers, secret).start(!peers.isEmpty());
+                : new OtherClusterWatch(cluster.id(), strangers, secret).start();
     }
 
     private static StartException cannotUse(Path dir, IOException broken) {

@@ -37,14 +37,9 @@ final class OtherClusterWatch {
 
     /// Returns why the node must not start. Otherwise it returns null, and watches from then on.
     @Nullable
-    String start(boolean hasPeers) {
-        int asked = strangers.size();
+    String start() {
         var refusal = findOtherCluster();
-        // As its own majority, the node would acknowledge writes beside the others.
-        if (!hasPeers && strangers.size() < asked) {
-            return "this node's data is from before its cluster grew, and the other listed nodes"
-                    + " have newer data. Give it an empty volume";
-        }
+
         if (refusal == null) Thread.ofPlatform().daemon().name("other-clusters").start(this::watch);
         return refusal;
     }

@@ -3,7 +3,6 @@ package org.bellwether.cli.serve;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.RemovedException;
 import org.bellwether.cli.client.ClusterStatus;
@@ -35,11 +34,13 @@ final class Rejoining {
         if (isEnabled && !hasContacts) throw new Failure(Exit.USAGE, "--rejoin needs --join");
     }
 
+    boolean mustErase(Path dir) throws StartException {
+        return isEnabled && RemovedFolder.isRemoved(dir);
+    }
+
     /// Empties the directory of a removed node, once its cluster is ready. Until then it may have
     /// the last copy of the data, and must not count as empty for a new cluster.
-    void eraseIfRemoved(Path dir, Supplier<Contacts> contacts, Logger log) throws StartException {
-        if (!isEnabled || !RemovedFolder.isRemoved(dir)) return;
-        var listed = contacts.get();
+    static void erase(Path dir, Contacts listed, Logger log) throws StartException {
         var client = listed.client(TIMEOUT);
         var logged = "";
         while (true) {

@@ -113,9 +113,18 @@ public final class ServeCommand implements Runnable {
                 log.warn("{} belongs to user {}; run the node as that user. Files that root creates"
                         + " go to that user only when the node stops", dir, owner.user());
             }
-            options.rejoining.eraseIfRemoved(dir, () -> options.security.contacts(options.join),
-                    log);
+            if (options.rejoining.mustErase(dir)) eraseRemovedNode(dir, log);
             serve(log, output, owner);
+        }
+    }
+
+    private void eraseRemovedNode(Path dir, Logger log) throws StartException {
+        var contacts = options.security.contacts(options.join);
+        try (var _ = listed == null
+                ? null
+                : listed.answerAsRemoved(
+                        newNode(options.config(options.addresses(false, false)), contacts))) {
+            Rejoining.erase(dir, contacts, log);
         }
     }
 
@@ -138,18 +147,21 @@ public final class ServeCommand implements Runnable {
         } else if (isNew && !Bootstrap.isNode(dir)) {
             createCluster(config);
         }
+        FolderCluster.Check check = steps::refusalOf;
+        if (!isNew) check = check.andThen(checkOfMember(dir, log));
         SecretAdoption adoption = null;
         if (listed != null) {
-            adoption = listed.prepare(newNode(config, options.security.contacts(options.join)),
-                    joins);
+            check = check.andThen(
+                    listed.check(newNode(config, options.security.contacts(options.join)), joins));
+            adoption = listed.adoption();
             config = config.withSecurity(config.security().wanting(adoption.wantedFingerprint()));
         }
-        FolderCluster.Check check = steps::refusalOf;
+
         var server = Server.start(config, why -> {
             if (options.rejoining.idleAfter(why, log)) return;
             owner.close();
             halt(log, output, why);
-        }, isNew ? check : check.andThen(checkOfMember(dir, log)), steps::beforeClients);
+        }, check, steps::beforeClients);
         owner.ignoreSignals();
         if (addresses.host() != null) ListenHost.remember(dir, addresses.host());
         options.bootstrap.watchClusterFile(server);
@@ -201,8 +213,7 @@ public final class ServeCommand implements Runnable {
     private FolderCluster.Check checkOfMember(Path dir, Logger log) {
         var contacts = NodeUrl.addresses(options.join);
         var check = new CopyCheck(dir, contacts, options.bootstrap.isEnabled());
-        if (contacts.isEmpty()) return check;
-        if (listed != null) return check.andThen(listed::refusalOf);
+        if (contacts.isEmpty() || listed != null) return check;
         return check.andThen(new JoinCheck(dir, contacts, options.hasToken(),
                 options.bootstrap.isEnabled(), log));
     }

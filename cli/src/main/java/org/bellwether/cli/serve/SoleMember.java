@@ -15,7 +15,7 @@ public final class SoleMember {
     private SoleMember() {}
 
     /// Returns null if the cluster has other members.
-    static @Nullable Member in(Path dir) throws StartException {
+    private static @Nullable Member in(Path dir) throws StartException {
         var node = ClusterRecovery.survivorIn(dir);
         var first = node.members().getFirst();
         return node.members().size() == 1 && first.id().equals(node.id()) ? first : null;

@@ -3,6 +3,7 @@ package org.bellwether.server.folder;
 import java.util.List;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
+import org.bellwether.server.config.StartException;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster that a data folder holds.
@@ -16,9 +17,9 @@ public record FolderCluster(ClusterId id, boolean isAlone, boolean isSecure,
     /// Decides whether a node may start, before it opens any port.
     @FunctionalInterface
     public interface Check {
-        /// Returns why the node must not start; null if it may.
+        /// Returns why the node must not start; null if it may. May block.
         @Nullable
-        String refusalOf(FolderCluster cluster);
+        String refusalOf(FolderCluster cluster) throws StartException;
 
         /// Runs `next` only if this check lets the node start.
         default Check andThen(Check next) {

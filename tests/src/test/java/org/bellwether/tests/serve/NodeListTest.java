@@ -147,7 +147,7 @@ class NodeListTest {
         assertEquals(0, bell(3, "scale --keep 10.77.0.3").awaitExit());
         assertEquals(0, bell(3, "ca rotate").awaitExit());
         stop(third);
-        third = startListed(3, secret);
+        third = start(3, secret + " BELLWETHER_NODES=10.77.0.3");
         awaitText(third, "its secret is not the cluster's");
         assertFalse(bell(3, "ca show").text().contains(certificate));
 
@@ -174,21 +174,30 @@ class NodeListTest {
         nodes = startAll();
         assertEquals(":3", ask(2, "INCR n"));
 
-        assertOldVolumeIsRefused(nodes.getFirst(), aside, "from before its cluster grew");
+        nodes.forEach(BellProcess::close);
+        var old = startOldVolume(nodes.getFirst(), aside);
+        Await.until(old::text,
+                () -> old.text().contains("must run") || old.text().contains("serving"));
+        assertTrue(ask(1, "INCR n").contains("refused"), old::text);
+        nodes = List.of(old, startListed(2, secret), startListed(3, secret));
+        assertWaitsBesideOtherData(old);
+        Await.until("a quorum", () -> bell(2, "status").text().contains("2 of 3 voters are up"));
+        assertEquals(":4", ask(2, "INCR n"));
 
         for (int machine = 1; machine <= 3; machine++)
             loseVolume(nodes.get(machine - 1), machine);
-        assertOldVolumeIsRefused(startAll().getFirst(), aside, ":7401 serves cluster");
+        assertWaitsBesideOtherData(startOldVolume(startAll().getFirst(), aside));
     }
 
-    private void assertOldVolumeIsRefused(BellProcess first, Path aside, String why)
-            throws Exception {
-        stop(first);
+    private BellProcess startOldVolume(BellProcess first, Path aside) throws Exception {
         loseVolume(first, 1);
         machines.shell(1, "cp -a '%s' '%s'".formatted(aside.resolve("old"), machines.folder(1)));
-        var old = startListed(1, secret);
-        assertEquals(2, old.awaitExit());
-        assertTrue(old.text().contains(why), old::text);
+        return startListed(1, secret);
+    }
+
+    private void assertWaitsBesideOtherData(BellProcess old) throws Exception {
+        awaitText(old, "this node has other data");
+        assertTrue(ask(1, "INCR n").contains("refused"), old::text);
     }
 
     private List<BellProcess> startAll() throws IOException {

@@ -67,7 +67,9 @@ public final class BootstrapAttempt {
             case BootstrapReply.NoReply(var detail) ->
                 giveUp("all nodes in --join must run, because one may have data: " + detail);
             case BootstrapReply.InCluster(var detail) when own.hasData() ->
-                giveUp(detail + "; this node has other data, which is probably older. " + CHOOSE);
+                giveUp(detail
+                        + "; this node has other data, which is older, unless `bell recover` or"
+                        + " `bell scale` has just left this node alone. " + CHOOSE);
             case BootstrapReply.InCluster(var detail) -> giveUp(detail
                     + "; if that cluster has lost its quorum, run `bell recover` there");
             case BootstrapReply.Waiting waiting -> onWaiting(waiting);
@@ -94,10 +96,13 @@ public final class BootstrapAttempt {
                     : "has data, so this node waits to join it";
         }
         if (node.isBusy()) return "is creating or joining a cluster";
-        if (node.reservedBy() != null && !node.reservedBy().equals(own.id())) {
+        // These two keep an empty cluster from replacing one that had data.
+        if (!own.hasData() && node.isRemoved())
+            return "was removed from a cluster, and may have the last copy of its data. Only if that"
+                    + " cluster is lost, run `bell recover` there";
+        if (!own.hasData() && node.reservedBy() != null && !node.reservedBy().equals(own.id())) {
             return "was reserved for an earlier cluster, whose first node has lost its data. To"
-                    + " start again, empty the data directories of all "
-                    + (own.hasData() ? "other nodes" : "nodes");
+                    + " start again, empty the data directories of all nodes";
         }
         return isReserving && !node.id().equals(ids.get(next)) ? "has just been replaced" : null;
     }

@@ -12,7 +12,10 @@ public sealed interface BootstrapReply {
     /// @param reservedBy the ID of the node that has reserved it; null if none has
     /// @param hasData    whether it is a one-node cluster that waits to grow into the listed one
     record Waiting(UUID id, List<String> list, boolean isBusy, @Nullable UUID reservedBy,
-            boolean hasData) implements BootstrapReply {}
+            boolean hasData) implements BootstrapReply {
+        /// Such a node is reserved by itself. It never serves its data, but may have the last copy.
+        public boolean isRemoved() { return !hasData && id.equals(reservedBy); }
+    }
 
     /// The node has data of a cluster.
     record InCluster(String detail) implements BootstrapReply {}

@@ -35,6 +35,11 @@ public final class EmptyNode {
         return node;
     }
 
+    /// Returns the state of a removed node, which keeps its data until its cluster serves.
+    public static EmptyNode removed(UUID id, List<String> list) {
+        return new EmptyNode(id, list, id, _ -> {});
+    }
+
     public synchronized BootstrapReply.Waiting reply() {
         return new BootstrapReply.Waiting(id, list, isBusy, reservedBy, hasData);
     }

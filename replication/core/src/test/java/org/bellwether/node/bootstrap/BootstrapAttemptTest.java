@@ -55,6 +55,20 @@ class BootstrapAttemptTest {
     }
 
     @Test
+    void removedAndReservedNodesStopOnlyAnEmptyCluster() {
+        var list = first.reply().list();
+        second.reserve(new UUID(0, 9));
+        for (var other : List.of(second, EmptyNode.removed(new UUID(0, 3), list))) {
+            for (var self : List.of(first, EmptyNode.withData(new UUID(0, 4), list))) {
+                var own = new BootstrapAttempt(self, List.of(A, B));
+                own.onReply(self.reply());
+                assertEquals(self.reply().hasData(),
+                        own.onReply(other.reply()) instanceof BootstrapAttempt.CheckBackups);
+            }
+        }
+    }
+
+    @Test
     void initOnAnotherNodeEndsTheAttempt() {
         attempt.onReply(first.reply());
         attempt.onReply(second.reply());
