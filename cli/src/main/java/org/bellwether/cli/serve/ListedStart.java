@@ -14,6 +14,7 @@ import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.server.folder.FolderCluster;
+import org.bellwether.server.folder.RemovedFolder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -40,7 +41,7 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
 
     /// Tells the others that this node was removed, until the result is closed.
     WaitingNode answerAsRemoved(NewNode node) throws StartException {
-        return answer(node, EmptyNode.removed(UUID.randomUUID(), node.contacts().names()));
+        return answer(node, EmptyNode.removed(RemovedFolder.nodeIn(dir), node.contacts().names()));
     }
 
     /// Returns a check that blocks until the node may serve.
@@ -48,19 +49,20 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
     /// @param hasJoined whether this process has joined the listed cluster, or has created it
     FolderCluster.Check check(NewNode node, boolean hasJoined) {
         return cluster -> {
-            if (!hasJoined && cluster.peers().isEmpty()) awaitOthers(node);
+            if (!hasJoined && cluster.peers().isEmpty()) awaitOthers(node, cluster);
             noteMembership();
             return hasJoined ? null : refusalOf(cluster);
         };
     }
 
-    private void awaitOthers(NewNode node) throws StartException {
+    private void awaitOthers(NewNode node, FolderCluster cluster) throws StartException {
         if (list.hosts().size() == 1) return;
         log.info(
                 "this node has data, and serves it once the others of {} run and are empty. If they"
                         + " are gone for good, list only {}",
                 list, list.self());
-        var state = EmptyNode.withData(UUID.randomUUID(), node.contacts().names());
+        var state = EmptyNode.withData(UUID.randomUUID(), node.contacts().names(),
+                cluster.removed());
         var attempts = new UnattendedStart(node, state, log);
         try (var _ = answer(node, state)) {
             while (!attempts.attempt())

@@ -3,6 +3,7 @@ package org.bellwether.cli.serve;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.RemovedException;
 import org.bellwether.cli.client.ClusterStatus;
@@ -11,6 +12,7 @@ import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.Server;
+import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.RemovedFolder;
 import org.jspecify.annotations.Nullable;
@@ -28,19 +30,32 @@ final class Rejoining {
 
     private volatile @Nullable Server running;
 
+    /// Lets a removed node answer the others of `--nodes`.
+    interface Port {
+        /// Returns null without that option.
+        @Nullable
+        WaitingNode open() throws StartException;
+    }
+
     void enable() { isEnabled = true; }
 
     void check(boolean hasContacts) {
         if (isEnabled && !hasContacts) throw new Failure(Exit.USAGE, "--rejoin needs --join");
     }
 
-    boolean mustErase(Path dir) throws StartException {
-        return isEnabled && RemovedFolder.isRemoved(dir);
-    }
-
     /// Empties the directory of a removed node, once its cluster is ready. Until then it may have
     /// the last copy of the data, and must not count as empty for a new cluster.
-    static void erase(Path dir, Contacts listed, Logger log) throws StartException {
+    void eraseIfRemoved(Path dir, Supplier<Contacts> contacts, Port port, Logger log)
+            throws StartException {
+        if (!isEnabled || !RemovedFolder.isRemoved(dir)) return;
+        try (var _ = port.open()) {
+            awaitCluster(dir, contacts.get(), log);
+        }
+        log.info("this node was removed; deleting its data in {} to join again", dir);
+        RemovedFolder.erase(dir);
+    }
+
+    private static void awaitCluster(Path dir, Contacts listed, Logger log) throws StartException {
         var client = listed.client(TIMEOUT);
         var logged = "";
         while (true) {
@@ -52,8 +67,6 @@ final class Rejoining {
             logged = why;
             LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         }
-        log.info("this node was removed; deleting its data in {} to join again", dir);
-        RemovedFolder.erase(dir);
     }
 
     /// Returns null if the data may be deleted.
@@ -84,13 +97,18 @@ final class Rejoining {
     /// Called on the loop.
     ///
     /// @return whether the process stays
-    boolean idleAfter(Throwable why, Logger log) {
+    boolean idleAfter(Throwable why, Port port, Logger log) {
         var server = running;
         if (!isEnabled || server == null || !(why instanceof RemovedException removed)
                 || removed.successor() != null || !server.hasCaughtUp())
             return false;
         Thread.ofPlatform().daemon().name("removed").start(() -> {
             server.close();
+            try {
+                var _ = port.open();
+            } catch (StartException | Failure failed) {
+                log.warn("cannot answer the other nodes: {}", failed.getMessage());
+            }
             log.info("this node was removed, and waits to be stopped; its next start joins again");
         });
         return true;

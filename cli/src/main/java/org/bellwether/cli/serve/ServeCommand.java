@@ -23,6 +23,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.server.Server;
+import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.HeapSizer;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
@@ -113,19 +114,16 @@ public final class ServeCommand implements Runnable {
                 log.warn("{} belongs to user {}; run the node as that user. Files that root creates"
                         + " go to that user only when the node stops", dir, owner.user());
             }
-            if (options.rejoining.mustErase(dir)) eraseRemovedNode(dir, log);
+            options.rejoining.eraseIfRemoved(dir, () -> options.security.contacts(options.join),
+                    this::answerAsRemoved, log);
             serve(log, output, owner);
         }
     }
 
-    private void eraseRemovedNode(Path dir, Logger log) throws StartException {
-        var contacts = options.security.contacts(options.join);
-        try (var _ = listed == null
-                ? null
-                : listed.answerAsRemoved(
-                        newNode(options.config(options.addresses(false, false)), contacts))) {
-            Rejoining.erase(dir, contacts, log);
-        }
+    private @Nullable WaitingNode answerAsRemoved() throws StartException {
+        if (listed == null) return null;
+        var config = options.config(options.addresses(false, false));
+        return listed.answerAsRemoved(newNode(config, options.security.contacts(options.join)));
     }
 
     private void serve(Logger log, LogOutput output, FolderOwner owner) throws StartException {
@@ -158,7 +156,7 @@ public final class ServeCommand implements Runnable {
         }
 
         var server = Server.start(config, why -> {
-            if (options.rejoining.idleAfter(why, log)) return;
+            if (options.rejoining.idleAfter(why, this::answerAsRemoved, log)) return;
             owner.close();
             halt(log, output, why);
         }, check, steps::beforeClients);

@@ -3,6 +3,7 @@ package org.bellwether.server.folder;
 import java.util.List;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
 import org.bellwether.server.config.StartException;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// @param isSecure whether the cluster has a certificate authority
 /// @param change   null if the node keeps its address
 /// @param peers    the other members
+/// @param removed  the former members
 public record FolderCluster(ClusterId id, boolean isAlone, boolean isSecure,
-        @Nullable AddressChange change, List<Member> peers) {
+        @Nullable AddressChange change, List<Member> peers, List<NodeId> removed) {
     /// Decides whether a node may start, before it opens any port.
     @FunctionalInterface
     public interface Check {

@@ -53,7 +53,7 @@ public final class NodeFolder implements AutoCloseable {
     private final Address peer;
     private final JoinRecord joinRecord;
     /// In the log, committed or not.
-    private final SecurityRecord latestSecurity;
+    private final Membership latestMembership;
     private final Member listed;
     private final List<Address> formerAddresses;
     /// The log for [#readClosedLog]. Used on the disk thread.
@@ -69,8 +69,7 @@ public final class NodeFolder implements AutoCloseable {
         var history = MemberHistory.read(log, recovered, identity.node(), FORMER_ADDRESSES_MAX + 2);
         var listed = joinRecord(dir, identity, recovered, history);
         this.listed = listed.self();
-        this.latestSecurity = Membership.decode(recovered.memberships().getLast().payload())
-                .security();
+        this.latestMembership = Membership.decode(recovered.memberships().getLast().payload());
         this.http = config.http() == null ? listed.self().http() : config.http();
         this.peer = config.peer() == null ? listed.self().peer() : config.peer();
         this.joinRecord = at(config.endpoints().publicAddresses(http, peer), config.placement(),
@@ -259,8 +258,8 @@ public final class NodeFolder implements AutoCloseable {
     /// Returns the settings for the node's first certificate; null if the cluster is open.
     public @Nullable SecuritySettings settingsForTls() {
         var known = SecuritySettings.of(joinRecord.security());
-        var latest = latestSecurity.version() > joinRecord.security().version()
-                ? SecuritySettings.of(latestSecurity)
+        var latest = latestMembership.security().version() > joinRecord.security().version()
+                ? SecuritySettings.of(latestMembership.security())
                 : null;
         // The node may have stopped after it showed the others a certificate of a new authority, and before its log said
         // that the entry with that authority is committed. They may trust only the new one by now.
@@ -281,8 +280,9 @@ public final class NodeFolder implements AutoCloseable {
                         DataFolder.findCopyNote(dir, identity))
                 : null;
         return new FolderCluster(identity.cluster(), isOnlyMember && !hasJoined && !hasInherited,
-                latestSecurity.version() > 0, change, joinRecord.contacts().stream()
-                        .filter(member -> !member.id().equals(identity.node())).toList());
+                latestMembership.security().version() > 0, change, joinRecord.contacts().stream()
+                        .filter(member -> !member.id().equals(identity.node())).toList(),
+                latestMembership.removed());
     }
 
     private boolean hasNewAddress() {

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.NodeId;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.disk.Folders;
+import org.bellwether.log.Identity;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.transport.Lineage;
@@ -34,9 +36,15 @@ public final class RemovedFolder {
 
     /// Whether this cluster has the node's data: it is the node's own, or was recovered from that.
     public static boolean isSupersededBy(Path dir, ClusterId cluster) throws StartException {
+        var own = identify(dir).cluster();
+        return cluster.equals(own) || Lineage.succeeds(cluster, own);
+    }
+
+    public static NodeId nodeIn(Path dir) throws StartException { return identify(dir).node(); }
+
+    private static Identity identify(Path dir) throws StartException {
         try (var disk = DataFolder.open(dir)) {
-            var own = SegmentedLog.identify(disk).cluster();
-            return cluster.equals(own) || Lineage.succeeds(cluster, own);
+            return SegmentedLog.identify(disk);
         } catch (IOException broken) {
             throw new StartException("cannot use " + dir + ": " + broken.getMessage(), broken);
         }

@@ -165,7 +165,11 @@ class NodeListTest {
         assertEquals(0, bell(1, "scale --keep 10.77.0.1").awaitExit());
         awaitText(nodes.get(1), "was removed");
         awaitText(nodes.get(2), "was removed");
-        nodes.forEach(NodeListTest::stop);
+        stop(nodes.getFirst());
+        try (var restarted = startListed(1, secret)) {
+            restarted.awaitLine("serving");
+        }
+        nodes.subList(1, 3).forEach(NodeListTest::stop);
         try (var alone = start(1, "")) {
             alone.awaitLine("serving");
             assertEquals(":2", ask(1, "INCR n"));

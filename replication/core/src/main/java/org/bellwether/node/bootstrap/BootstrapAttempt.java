@@ -96,10 +96,10 @@ public final class BootstrapAttempt {
                     : "has data, so this node waits to join it";
         }
         if (node.isBusy()) return "is creating or joining a cluster";
-        // These two keep an empty cluster from replacing one that had data.
-        if (!own.hasData() && node.isRemoved())
-            return "was removed from a cluster, and may have the last copy of its data. Only if that"
-                    + " cluster is lost, run `bell recover` there";
+        if (node.isRemoved() && !self.hasSeenRemovalOf(node.id())) {
+            return "was removed from a cluster, and may have data that this node lacks. If that"
+                    + " cluster is lost, run `bell recover` there, or give it an empty volume";
+        }
         if (!own.hasData() && node.reservedBy() != null && !node.reservedBy().equals(own.id())) {
             return "was reserved for an earlier cluster, whose first node has lost its data. To"
                     + " start again, empty the data directories of all nodes";

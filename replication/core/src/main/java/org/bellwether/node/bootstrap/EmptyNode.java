@@ -3,6 +3,7 @@ package org.bellwether.node.bootstrap;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.bellwether.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a node without data. It either creates a cluster or joins one, and answers the
@@ -15,6 +16,7 @@ public final class EmptyNode {
     private long reservations;
     private boolean isBusy;
     private boolean hasData;
+    private List<NodeId> formerPeers = List.of();
 
     /// @param id              stored on the node's disk
     /// @param reservedBy      the saved reservation; null if there is none
@@ -29,16 +31,22 @@ public final class EmptyNode {
 
     /// Returns the state of a one-node cluster that waits beside the empty nodes. It joins none,
     /// and makes the attempts in place of the first listed node.
-    public static EmptyNode withData(UUID id, List<String> list) {
+    ///
+    /// @param formerPeers the nodes whose removal its log has
+    public static EmptyNode withData(UUID id, List<String> list, List<NodeId> formerPeers) {
         var node = new EmptyNode(id, list, id, _ -> {});
         node.hasData = true;
+        node.formerPeers = formerPeers;
         return node;
     }
 
     /// Returns the state of a removed node, which keeps its data until its cluster serves.
-    public static EmptyNode removed(UUID id, List<String> list) {
-        return new EmptyNode(id, list, id, _ -> {});
+    public static EmptyNode removed(NodeId id, List<String> list) {
+        return new EmptyNode(id.uuid(), list, id.uuid(), _ -> {});
     }
+
+    /// Whether this node's data is newer than that of the removed node.
+    boolean hasSeenRemovalOf(UUID node) { return formerPeers.contains(new NodeId(node)); }
 
     public synchronized BootstrapReply.Waiting reply() {
         return new BootstrapReply.Waiting(id, list, isBusy, reservedBy, hasData);

@@ -1,6 +1,7 @@
 package org.bellwether.node.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Address;
+import org.bellwether.api.NodeId;
 import org.junit.jupiter.api.Test;
 
 /// The cases that the simulation does not reach.
@@ -39,9 +41,8 @@ class BootstrapAttemptTest {
 
     @Test
     void onlyASingleNodeWithDataCreatesTheCluster() {
-        var list = first.reply().list();
-        var imported = EmptyNode.withData(new UUID(0, 3), list);
-        for (var other : List.of(first, EmptyNode.withData(new UUID(0, 4), list))) {
+        var imported = withData(3);
+        for (var other : List.of(first, withData(4))) {
             var ofOther = new BootstrapAttempt(other, List.of(A, B));
             ofOther.onReply(other.reply());
             assertTrue(ofOther.onReply(imported.reply()).toString().contains("b:1 has data"));
@@ -55,17 +56,29 @@ class BootstrapAttemptTest {
     }
 
     @Test
-    void removedAndReservedNodesStopOnlyAnEmptyCluster() {
-        var list = first.reply().list();
+    void aReservationStopsOnlyAnEmptyCluster() {
         second.reserve(new UUID(0, 9));
-        for (var other : List.of(second, EmptyNode.removed(new UUID(0, 3), list))) {
-            for (var self : List.of(first, EmptyNode.withData(new UUID(0, 4), list))) {
-                var own = new BootstrapAttempt(self, List.of(A, B));
-                own.onReply(self.reply());
-                assertEquals(self.reply().hasData(),
-                        own.onReply(other.reply()) instanceof BootstrapAttempt.CheckBackups);
-            }
-        }
+        assertFalse(passes(first, second));
+        assertTrue(passes(withData(4), second));
+    }
+
+    @Test
+    void aRemovedNodeStopsAllThatHaveNotSeenItsRemoval() {
+        var id = new NodeId(new UUID(0, 3));
+        var removed = EmptyNode.removed(id, first.reply().list());
+        assertFalse(passes(first, removed));
+        assertFalse(passes(withData(4), removed));
+        assertTrue(passes(withData(4, id), removed));
+    }
+
+    private EmptyNode withData(int id, NodeId... formerPeers) {
+        return EmptyNode.withData(new UUID(0, id), first.reply().list(), List.of(formerPeers));
+    }
+
+    private static boolean passes(EmptyNode self, EmptyNode other) {
+        var own = new BootstrapAttempt(self, List.of(A, B));
+        own.onReply(self.reply());
+        return own.onReply(other.reply()) instanceof BootstrapAttempt.CheckBackups;
     }
 
     @Test
