@@ -94,6 +94,19 @@ public sealed interface Read extends StoreRequest
         }
     }
 
+    /// Like [Describe], but the response is [Result.Described] for every value above 64 bytes. In a
+    /// transaction it needs cluster version 8.
+    record Inspect(Bytes key) implements Plain {
+        public Inspect {
+            Objects.requireNonNull(key, "key");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return List.of(key);
+        }
+    }
+
     /// Reads a key of any type with its [Traits]. The response is a [Result.Range] with one item or none.
     ///
     /// @param withLongValue whether the item includes its value even if that is large, which means

@@ -102,7 +102,8 @@ public sealed interface Result {
         }
     }
 
-    /// The key holds a collection, or a value above [Limits#valueBytesMax].
+    /// The key holds a collection, a value above [Limits#valueBytesMax], or one that [Read.Inspect]
+    /// leaves out.
     ///
     /// @param history  its revisions and its expiry time, with an empty value
     /// @param type     as Redis's `TYPE` names it

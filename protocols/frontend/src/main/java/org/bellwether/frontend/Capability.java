@@ -38,6 +38,8 @@ public enum Capability {
     SCANS_IN_TRANSACTIONS,
     /// The reads and writes of a connection can share a commit.
     SEQUENCES,
+    /// A transaction can describe a string without returning it.
+    INSPECTION,
     /// A push cancels the kept element that its connection has popped.
     PUSH_BACK;
 
@@ -51,7 +53,8 @@ public enum Capability {
                 cluster.cluster().rules().version() >= RulesVersion.V6;
             case STRICT_WATCHES, SCANS_IN_TRANSACTIONS ->
                 cluster.cluster().rules().version() >= RulesVersion.V7;
-            case SEQUENCES, PUSH_BACK -> cluster.cluster().rules().version() >= RulesVersion.V8;
+            case SEQUENCES, INSPECTION, PUSH_BACK ->
+                cluster.cluster().rules().version() >= RulesVersion.V8;
         };
     }
 

@@ -47,6 +47,7 @@ public enum LegacyRules implements LegacyEntries, LegacyWrites {
     @Override
     public Step beforeCollections(Step step, CallTable calls) {
         if (step instanceof Read.Describe(var key)) return new Read.Get(key);
+        if (step instanceof Read.Inspect(var key)) return new Read.Get(key);
         var call = new RequestPart(0, step).call();
         var replacement = call == null ? null : calls.definitionOf(call).beforeCollections(call);
         return replacement == null ? step : replacement;

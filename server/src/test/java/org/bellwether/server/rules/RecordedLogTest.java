@@ -43,7 +43,8 @@ class RecordedLogTest {
         for (int version = FIRST_RECORDED_VERSION; version <= RulesVersion.NEWEST; version++)
             RECORDINGS.add(Recording.read("version-" + version));
         for (var name : List.of(CoordinationRecorder.LOG, Version6RareCases.LOG,
-                Version7Recorder.COORDINATION_LOG, Version7Recorder.RARE_CASES_LOG))
+                Version7Recorder.COORDINATION_LOG, Version7Recorder.RARE_CASES_LOG,
+                Version8Recorder.STRINGS_LOG))
             RECORDINGS.add(Recording.read(name));
     }
 
@@ -100,7 +101,8 @@ class RecordedLogTest {
         commandEntries().flatMap(entry -> ProgramParts.decode(entry.payload()).commands().stream())
                 .flatMap(RecordedLogTest::kinds).forEach(missing::remove);
 
-        // It needs version 5, whose log has no commands.
+        // They need later versions, whose logs have no commands.
+        missing.remove(Read.Inspect.class.getName());
         missing.remove(Read.Fetch.class.getName());
         assertEquals(Set.of(), missing, "these are in no recorded log");
     }

@@ -79,7 +79,7 @@ public final class RulesVersion {
             case Read.Program _, Read.ScanDatabase _ -> V4;
             case Txn _, LeaseEdit _, Once _, KeepHistory _, Adopt _, Read.Fetch _ -> V5;
             case RangeRead _, ChangesRead _ -> V5;
-            case Sequence _ -> V8;
+            case Sequence _, Read.Inspect _ -> V8;
             case Command.StopProgram _, ScriptEdit _, NoteEdit _ -> V5;
             case SettingsEdit(var values) ->
                 values.keySet().stream().mapToInt(RulesVersion::neededBy).max().orElse(V5);

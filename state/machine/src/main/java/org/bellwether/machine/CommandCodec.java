@@ -80,6 +80,7 @@ public final class CommandCodec {
     private static final int UNCHANGED = 38;
     private static final int READ_IN_DATABASE = 39;
     private static final int FETCH = 40;
+    private static final int INSPECT = 41;
     private static final int TXN = 64;
     private static final int EDIT_LEASE = 65;
     private static final int ONCE = 66;
@@ -267,6 +268,7 @@ public final class CommandCodec {
             }
             case Read.Size() -> into.u8(SIZE);
             case Read.Describe(var key) -> into.u8(DESCRIBE).bytes(key);
+            case Read.Inspect(var key) -> into.u8(INSPECT).bytes(key);
             case Read.Fetch(var key, boolean withLongValue) ->
                 into.u8(FETCH).bytes(key).bool(withLongValue);
             case Read.AnyQuery query -> {
@@ -429,6 +431,7 @@ public final class CommandCodec {
             case COUNT -> new Read.Count(from.list(4, "keys", from::bytes));
             case SIZE -> new Read.Size();
             case DESCRIBE -> new Read.Describe(from.bytes());
+            case INSPECT -> new Read.Inspect(from.bytes());
             case FETCH -> new Read.Fetch(from.bytes(), from.bool());
             case QUERY ->
                 new Read.DefinedQuery(calls.resolve(NamedCall.read(from)), from.i64(), from.i64());

@@ -296,7 +296,7 @@ public final class CommandExecutor implements RunningWrite {
     private Outcome finish(Upload.Finish finish) {
         var put = finish.put();
         var at = new Location(finish.database(), put.key());
-        var current = keyspace.stored(at.database(), at.key());
+        var current = rowFor(at.database(), put);
         var refusal = UploadedPieces.areComplete(keyspace, finish.id(), finish.length())
                 ? refusal(put.condition(), put.givesBack(), current)
                 : new Outcome.Refused(Upload.INCOMPLETE);
@@ -310,12 +310,18 @@ public final class CommandExecutor implements RunningWrite {
     }
 
     private Outcome performSingle(int database, Command.Single command) {
-        var current = keyspace.stored(database, command.key());
+        var current = rowFor(database, command);
         boolean returnsLarge = command.givesBack() && canAssemble(current);
         var refusal = refusal(command.condition(), command.givesBack() && !returnsLarge, current);
         if (refusal != null) return refusal;
         var before = shown(current, returnsLarge);
         return applied(command.result(before), change(database, command, current));
+    }
+
+    private @Nullable Versioned rowFor(int database, Command.Single command) {
+        return command.givesBack()
+                ? reader.joined(database, command.key())
+                : keyspace.stored(database, command.key());
     }
 
     private boolean canAssemble(@Nullable Versioned row) {
@@ -338,7 +344,7 @@ public final class CommandExecutor implements RunningWrite {
         boolean changed = false;
         var results = new ArrayList<Result>(commands.size());
         for (var command : commands) {
-            var current = keyspace.stored(database, command.key());
+            var current = rowFor(database, command);
             changed |= change(database, command, current);
             results.add(command.result(keyspace.shown(current)));
         }
@@ -379,7 +385,8 @@ public final class CommandExecutor implements RunningWrite {
         if (refusal != null) return refusal;
         return switch (isLarge
                 ? EditResult.ofLarge(largeBytes, edit.how())
-                : EditResult.of(current == null ? null : current.value(), edit.how(), limits)) {
+                : EditResult.of(current == null ? null : current.value(), edit.how(),
+                        length -> StringValue.staysRow(length, limits, version))) {
             case EditResult.InPieces change -> editInPieces(database, edit, change);
             case EditResult.Made(var patch, var result) -> applied(result, keys.apply(
                     new Mutation.Edit(new Location(database, key), kindOf(edit.how()), patch)));
@@ -425,7 +432,9 @@ public final class CommandExecutor implements RunningWrite {
 
     private Outcome expire(int database, Command.Expire expire) {
         var key = expire.key();
-        var current = keyspace.stored(database, key);
+        var current = expire.givesBack()
+                ? reader.joined(database, key)
+                : keyspace.stored(database, key);
         if (current == null) {
             return reader.applied(
                     expire.givesBack() ? new Result.Before(null) : new Result.Timed(false));

@@ -2,9 +2,9 @@ package org.bellwether.machine;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.function.LongPredicate;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.Fault;
 import org.bellwether.api.Result;
@@ -26,17 +26,18 @@ sealed interface EditResult {
 
     record Refused(Refusal why) implements EditResult {}
 
-    /// @param before null if the key is absent
-    static EditResult of(@Nullable Bytes before, Amendment how, Limits limits) {
+    /// @param before   null if the key is absent
+    /// @param staysRow tests the length of the new value
+    static EditResult of(@Nullable Bytes before, Amendment how, LongPredicate staysRow) {
         return switch (how) {
             case Amendment.Add(long number) -> add(before, number);
             case Amendment.AddDecimal(var number) -> addDecimal(before, number);
             case Amendment.Append(var bytes) -> {
                 var old = before == null ? Bytes.EMPTY : before;
-                yield overwrite(old, old.length(), bytes, before == null, limits);
+                yield overwrite(old, old.length(), bytes, before == null, staysRow);
             }
             case Amendment.Overwrite(int offset, var bytes) -> overwrite(
-                    before == null ? Bytes.EMPTY : before, offset, bytes, false, limits);
+                    before == null ? Bytes.EMPTY : before, offset, bytes, false, staysRow);
         };
     }
 
@@ -78,10 +79,10 @@ sealed interface EditResult {
 
     /// @param makesKey whether an empty `bytes` still creates the key
     private static EditResult overwrite(Bytes old, int offset, Bytes bytes, boolean makesKey,
-            Limits limits) {
+            LongPredicate staysRow) {
         if (bytes.isEmpty() && !makesKey) return new Unchanged(new Result.Amount(old.length()));
         long length = Math.max(old.length(), (long) offset + bytes.length());
-        if (length > limits.valueBytesMax()) return new InPieces(offset, bytes, length);
+        if (!staysRow.test(length)) return new InPieces(offset, bytes, length);
         return new Made(new Patch((int) length, offset, bytes), new Result.Amount(length));
     }
 

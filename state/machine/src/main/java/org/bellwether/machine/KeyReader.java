@@ -19,11 +19,15 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LargeStrings;
+import org.bellwether.machine.keyspace.SplitStrings;
+import org.bellwether.machine.keyspace.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads from one state of the keys.
 final class KeyReader {
     static final Outcome WRONG_TYPE = new Outcome.Refused(Refusal.WRONG_TYPE);
+    /// See [Read.Inspect].
+    private static final int INSPECTED_BYTES_MAX = 64;
 
     private final Keyspace keyspace;
     private final CallRunner calls;
@@ -45,7 +49,7 @@ final class KeyReader {
     Outcome answer(int database, Read.Plain read) {
         return switch (read) {
             case Read.Get(var key) -> {
-                var row = keyspace.stored(database, key);
+                var row = joined(database, key);
                 yield row != null && CollectionRow.isIn(row)
                         ? getLong(row)
                         : applied(described(row));
@@ -53,7 +57,8 @@ final class KeyReader {
             case Read.GetMany(var keys) -> getMany(database, keys);
             case Read.Count(var keys) -> applied(new Result.Amount(count(database, keys)));
             case Read.Size() -> applied(new Result.Amount(keyspace.size(database)));
-            case Read.Describe(var key) -> applied(described(keyspace.stored(database, key)));
+            case Read.Describe(var key) -> applied(described(joined(database, key)));
+            case Read.Inspect(var key) -> applied(inspected(keyspace.stored(database, key)));
             case Read.Fetch fetch -> fetch(database, fetch);
             case Read.AnyQuery query -> calls.read(keyspace, database, query);
             case Read.Unchanged(var watch) -> check(database, watch);
@@ -64,16 +69,23 @@ final class KeyReader {
     /// Returns the plain value of a key; null if the key is absent or holds a collection.
     @Nullable
     Versioned get(int database, Bytes key) {
-        var row = keyspace.stored(database, key);
+        var row = joined(database, key);
         return CollectionRow.isIn(row) ? null : keyspace.shown(row);
+    }
+
+    /// Returns the row of a key for a request that needs its value; see [SplitStrings#joined].
+    @Nullable
+    Versioned joined(int database, Bytes key) {
+        return SplitStrings.joined(keyspace, keyspace.stored(database, key));
     }
 
     private Outcome fetch(int database, Read.Fetch fetch) {
         if (database != 0)
             return new Outcome.Refused(new Refusal.Malformed("items are keys of database 0"));
-        var item = Items.find(keyspace, fetch.key(),
+        var row = joined(0, fetch.key());
+        if (row == null) return applied(new Result.Range(List.of(), List.of(), 0, null));
+        var item = Items.of(keyspace, fetch.key(), row,
                 assembles && fetch.withLongValue() ? Integer.MAX_VALUE : 0);
-        if (item == null) return applied(new Result.Range(List.of(), List.of(), 0, null));
         return fetch.withLongValue() && item.isString() && !item.hasValue()
                 ? notReturned(item.bytes())
                 : applied(new Result.Range(List.of(item), List.of(), 1, null));
@@ -111,6 +123,15 @@ final class KeyReader {
                 : new Result.Found(shown);
     }
 
+    private Result inspected(@Nullable Versioned row) {
+        if (row == null || row.value().length() <= INSPECTED_BYTES_MAX || CollectionRow.isIn(row))
+            return described(row);
+        var history = new Versioned(Bytes.EMPTY, row.created(), row.modified(), row.version(),
+                row.expires());
+        return new Result.Described(keyspace.now().shown(history), ValueType.STRING.redisName(),
+                ValueType.STRING.encoding(true), row.value().length());
+    }
+
     /// Returns a refusal if the key has changed.
     Outcome check(int database, Watch watch) {
         var current = keyspace.stored(database, watch.key());
@@ -124,8 +145,8 @@ final class KeyReader {
 
     /// @param current the stored row
     Outcome failed(@Nullable Versioned current) {
-        return new Outcome.Refused(
-                new Refusal.ConditionFailed(keyspace.shown(current), keyspace.revision()));
+        var shown = keyspace.shown(SplitStrings.joined(keyspace, current));
+        return new Outcome.Refused(new Refusal.ConditionFailed(shown, keyspace.revision()));
     }
 
     /// A key that is named twice counts twice, but is read only once, because its value may be large and on the disk.
@@ -143,7 +164,7 @@ final class KeyReader {
         long bytes = 0;
         boolean lacksValues = false;
         for (var key : keys) {
-            var row = keyspace.stored(database, key);
+            var row = joined(database, key);
             int length = LargeStrings.length(row);
             boolean isLarge = row != null && length != LargeStrings.NONE;
             var value = CollectionRow.isIn(row) ? null : keyspace.shown(row);

@@ -492,6 +492,11 @@ public final class Machine implements ChangeFeed {
         return applied.stored(database, key);
     }
 
+    /// Like [#stored], for a caller that needs the value: a split string is one row.
+    public @Nullable Versioned joined(int database, Bytes key) {
+        return reader.joined(database, key);
+    }
+
     /// Returns the size of all values that were looked up so far.
     public long lookedUpBytes() {
         return applied.lookedUpBytes();

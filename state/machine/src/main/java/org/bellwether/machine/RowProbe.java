@@ -3,14 +3,19 @@ package org.bellwether.machine;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallRunner;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.machine.keyspace.SplitStrings;
 import org.bellwether.machine.keyspace.StagedBlocks;
+import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.machine.tree.Element;
@@ -52,6 +57,19 @@ final class RowProbe implements Keyspace {
             hasAllKeys &= !isMissing(part.database(), key);
         var call = part.call();
         if (hasAllKeys && call != null) calls.tryOut(this, part.database(), call, STEPS_MAX);
+        if (hasAllKeys && call == null && part.request() instanceof Step step
+                && (step.valuesMax() > 0 || step instanceof Command.Edit))
+            keys.forEach(key -> addPieces(applied.stored(part.database(), key)));
+    }
+
+    /// The root of a split string names all its pieces.
+    private void addPieces(@Nullable Versioned row) {
+        if (row == null || !SplitStrings.isIn(row)) return;
+        var root = CollectionRow.decode(row.value()).root();
+        for (int i = 0; !root.isLeaf() && i < root.count(); i++) {
+            var rowKey = RowKeys.ofBlock(root.childId(i));
+            if (!storage.isInMemory(rowKey)) missing.add(rowKey);
+        }
     }
 
     void add(Mutation mutation) {
@@ -73,6 +91,8 @@ final class RowProbe implements Keyspace {
     private static void find(Tree tree, Mutation mutation) {
         if (mutation instanceof Mutation.PutElement put) tree.rank(put.element().key());
         if (mutation instanceof Mutation.RemoveElement remove) tree.rank(remove.element().array());
+        if (mutation instanceof Mutation.PatchPiece patch)
+            tree.rank(StringPieces.keyAt(patch.offset()));
         long position = switch (mutation) {
             case Mutation.InsertAt insert -> insert.position();
             case Mutation.SetAt set -> set.position();

@@ -40,7 +40,9 @@ class MutationsOnAnyStateTest {
             "HSET K E E E E E E E E", "HDEL K E E E", "SADD K E E E E E E E E", "SPOP K N",
             "SUNIONSTORE K K K", "ZADD K N E N E N E N E", "ZREMRANGEBYRANK K 0 N",
             "ZPOPMIN K N", "ZREM K E E E E E E",
-            "XADD K * f E", "SETBIT K N 1", "MOVE K 1", "COPY K K DB 1 REPLACE", "SWAPDB 0 1");
+            "XADD K * f E", "SETBIT K N 1",
+            "SETBIT K 300000 1", "BITFIELD K INCRBY u16 131064 N", "MOVE K 1",
+            "COPY K K DB 1 REPLACE", "SWAPDB 0 1");
 
     private final Random random = new Random(SEED);
     private final LeadingMachine leader = new LeadingMachine(RulesVersion.NEWEST, START_MILLIS);

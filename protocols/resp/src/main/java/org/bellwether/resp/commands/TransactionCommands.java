@@ -117,7 +117,7 @@ final class TransactionCommands {
             int end = Math.min(watches.length, first + Limits.RESP_READS_MAX);
             for (int i = first; i < end; i++) {
                 int index = i;
-                request.read(CommandPlan.inDatabase(database, new Read.Describe(keys.get(i))),
+                request.read(CommandPlan.inDatabase(database, new Read.Inspect(keys.get(i))),
                         outcome -> accept(index, outcome));
             }
         }

@@ -4,6 +4,7 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
+import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.resp.pubsub.Subscriptions;
 import org.bellwether.resp.pubsub.Tracking;
@@ -119,6 +120,11 @@ public final class Session implements CommandContext {
     @Override
     public boolean isOnClusterPort() {
         return server.config().cluster();
+    }
+
+    @Override
+    public boolean canInspect() {
+        return server.has(Capability.INSPECTION);
     }
 
     @Override

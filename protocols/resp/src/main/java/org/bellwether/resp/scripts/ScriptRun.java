@@ -361,6 +361,11 @@ final class ScriptRun implements ScriptContext {
     }
 
     @Override
+    public boolean canInspect() {
+        return true;
+    }
+
+    @Override
     public boolean allowsFlush() {
         return options.allowsFlush();
     }

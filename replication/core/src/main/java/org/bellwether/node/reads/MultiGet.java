@@ -41,7 +41,7 @@ final class MultiGet {
             if (!rowsLoaded && storage.isSlow()
                     && !storage.isInMemory(machine.catalog().rowKey(database, key)))
                 return null;
-            var row = machine.stored(database, key);
+            var row = machine.joined(database, key);
             int largeBytes = LargeStrings.length(row);
             if (largeBytes != LargeStrings.NONE) {
                 hasLongValue = true;

@@ -110,9 +110,10 @@ final class ReadAhead {
 
     /// @param done runs in a later turn of the loop
     void load(List<RequestPart> parts, Runnable done) {
-        // Only a call needs other rows than those of its keys.
+        // Other requests than calls need only their keys, and then the pieces of split strings.
         boolean hasCalls = parts.stream().anyMatch(part -> part.call() != null);
-        load(() -> machine.missingRows(parts), hasCalls ? ROUNDS_MAX : 1, done);
+        int keyRounds = machine.catalog().hasOtherRows() ? 2 : 1;
+        load(() -> machine.missingRows(parts), hasCalls ? ROUNDS_MAX : keyRounds, done);
     }
 
     private void load(Supplier<List<Bytes>> probe, int rounds, Runnable done) {

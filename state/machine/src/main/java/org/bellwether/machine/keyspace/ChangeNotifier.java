@@ -88,6 +88,12 @@ public final class ChangeNotifier {
         addEvent(new KeyEvent(key.database(), key.key(), groupOf(kind), nameOf(kind), at));
     }
 
+    /// Whether [#addChange] would pass on the value of this key.
+    boolean wantsValueOf(Location key) {
+        return interest == Interest.VALUES && key.database() == 0 && !key.key().isEmpty()
+                && valueBytes <= VALUE_BYTES_MAX;
+    }
+
     /// Reports a change to the followers that know only the plain values of database 0.
     public void addChange(Kind kind, Location key, Revision at, @Nullable Versioned after) {
         if (interest != Interest.VALUES || key.database() != 0 || key.key().isEmpty()) return;

@@ -145,6 +145,12 @@ public final class ChangedKeyspace implements Keyspace {
         return row == null || hasExpired(row) ? null : row;
     }
 
+    /// Returns the row of a key for the [#notifier].
+    public @Nullable Versioned reported(Location key) {
+        var row = stored(key.database(), key.key());
+        return notifier.wantsValueOf(key) ? SplitStrings.joined(this, row) : row;
+    }
+
     /// See [RowReader#prefetch].
     public void prefetch(List<Bytes> rowKeys) {
         rows.prefetch(rowKeys);

@@ -119,7 +119,8 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
     /// Answers a [Read.Scan].
     public Result.Page page(Read.Scan scan) {
         return new Result.Page(
-                page(0, scan, (key, row) -> !key.isEmpty() && !CollectionRow.isIn(row)).keys());
+                page(0, scan, (key, row) -> !key.isEmpty()
+                        && (!CollectionRow.isIn(row) || SplitStrings.isIn(row))).keys());
     }
 
     /// Answers a [Read.ScanDatabase].

@@ -1,12 +1,14 @@
 package org.bellwether.machine.keyspace;
 
+import java.nio.ByteBuffer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and makes the rows of keys whose string is a tree of [StringPieces].
+/// Reads and makes the rows of keys whose string is a tree of [StringPieces]. That includes
+/// [SplitStrings], unless the caller has joined them.
 public final class LargeStrings {
     /// The result of [#length] for other rows.
     public static final int NONE = -1;
@@ -34,8 +36,8 @@ public final class LargeStrings {
         var bytes = new byte[length(row)];
         for (int at = 0; at < bytes.length; at += SLICE_BYTES) {
             var tree = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE)).tree(root);
-            var slice = StringPieces.read(tree, at, Math.min(SLICE_BYTES, bytes.length - at));
-            System.arraycopy(slice, 0, bytes, at, slice.length);
+            StringPieces.readInto(tree, at,
+                    ByteBuffer.wrap(bytes).slice(at, Math.min(SLICE_BYTES, bytes.length - at)));
         }
         return Bytes.wrap(bytes);
     }

@@ -90,7 +90,7 @@ public final class RowKeys {
         return hasPrefix(rowKey) ? from(rowKey, KEY_AT) : rowKey;
     }
 
-    static Bytes ofBlock(long id) {
+    public static Bytes ofBlock(long id) {
         var key = BLOCK_ZERO.clone();
         for (int i = 0; i < Long.BYTES; i++)
             key[KIND_AT + Long.BYTES - i] = (byte) (id >>> Byte.SIZE * i);

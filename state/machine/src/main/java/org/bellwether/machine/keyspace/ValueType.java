@@ -29,7 +29,7 @@ public enum ValueType {
     }
 
     /// Returns the reply to `OBJECT ENCODING`. It says how Redis would store the value.
-    String encoding(boolean isLarge) {
+    public String encoding(boolean isLarge) {
         return isLarge ? largeEncoding : compactEncoding;
     }
 }

@@ -195,6 +195,8 @@ public final class Journal {
                 out.u8(MutationCodes.SET_AT).u8(type).number(set.position()).bytes(set.value());
             case Mutation.RemoveRange range ->
                 out.u8(MutationCodes.REMOVE_RANGE).u8(type).number(range.from()).number(range.to());
+            case Mutation.PatchPiece patch ->
+                out.u8(MutationCodes.PATCH_PIECE).number(patch.offset()).bytes(patch.bytes());
             case Mutation.Load load -> {
                 out.u8(MutationCodes.LOAD).u8(type).number(load.elements().size());
                 for (var element : load.elements()) {
@@ -228,6 +230,8 @@ public final class Journal {
             case Mutation.Duplicate copy -> write(copy.target(), out.u8(MutationCodes.DUPLICATE));
             case Mutation.StoreString store ->
                 write(store.patch(), out.u8(MutationCodes.STORE_STRING)).number(store.deadline());
+            case Mutation.SplitString split ->
+                write(split.patch(), out.u8(MutationCodes.SPLIT_STRING));
             case Mutation.StoreNothing _ -> out.u8(MutationCodes.STORE_NOTHING);
             case Mutation.OfCollection ofCollection -> writeElements(ofCollection);
         }

@@ -121,6 +121,8 @@ public final class JournalReader {
             case MutationCodes.REMOVE_RANGE ->
                 new Mutation.RemoveRange(key(), type(), position(), position());
             case MutationCodes.LOAD -> new Mutation.Load(key(), type(), list(this::element));
+            case MutationCodes.SPLIT_STRING -> new Mutation.SplitString(key(), patch());
+            case MutationCodes.PATCH_PIECE -> new Mutation.PatchPiece(key(), offset(), in.bytes());
             case MutationCodes.STORE_STRING ->
                 new Mutation.StoreString(key(), patch(), in.number());
             case MutationCodes.STORE_COLLECTION ->

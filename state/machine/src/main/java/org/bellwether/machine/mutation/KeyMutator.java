@@ -1,6 +1,7 @@
 package org.bellwether.machine.mutation;
 
 import java.util.List;
+import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Revision;
@@ -19,6 +20,7 @@ import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.keyspace.QueueRow;
 import org.bellwether.machine.keyspace.ScriptPages;
+import org.bellwether.machine.keyspace.SplitStrings;
 import org.bellwether.machine.keyspace.UploadedPieces;
 import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
@@ -203,33 +205,37 @@ public final class KeyMutator {
     private boolean expire(Location key, long deadline) {
         var current = stored(key);
         if (current == null) return false;
-        write(key, RowValue.of(current), deadline);
-        notifier.expiryChanged(key, next(), stored(key));
+        // The first deadline usually follows the put, and is the only change of a cached value.
+        boolean isRenewal = current.expires() != Versioned.NEVER
+                && !keyspace.now().isPast(deadline);
+        write(key, isRenewal ? SplitStrings.rewritten(keyspace, current) : RowValue.of(current),
+                deadline);
+        notifier.expiryChanged(key, next(), keyspace.reported(key));
         return true;
     }
 
     private boolean rename(Location from, Location to) {
-        if (!transfer(from, to)) return false;
+        if (!transfer(from, to, row -> SplitStrings.rewritten(keyspace, row))) return false;
         QueueRow.move(keyspace, from, to);
         keyspace.unlink(from.database(), from.key());
         notifier.add(Kind.RENAMED_FROM, from, next(), null);
-        notifier.add(Kind.RENAMED_TO, to, next(), stored(to));
+        notifier.add(Kind.RENAMED_TO, to, next(), keyspace.reported(to));
         return true;
     }
 
     /// Two keys must not share the blocks of a collection.
     private boolean copy(Location from, Location to) {
-        if (CollectionRow.isIn(stored(from)) || !transfer(from, to)) return false;
+        if (CollectionRow.isIn(stored(from)) || !transfer(from, to, RowValue::of)) return false;
         notifier.add(Kind.COPIED_TO, to, next(), stored(to));
         return true;
     }
 
     /// Gives a key the row of another one.
-    private boolean transfer(Location from, Location to) {
+    private boolean transfer(Location from, Location to, Function<Versioned, RowValue> valueOf) {
         var source = stored(from);
         if (source == null || from.equals(to)) return false;
         keyspace.release(stored(to));
-        return keyspace.write(to, RowValue.of(source), source.expires(), Traits.NONE);
+        return keyspace.write(to, valueOf.apply(source), source.expires(), Traits.NONE);
     }
 
     private @Nullable Versioned stored(Location key) {

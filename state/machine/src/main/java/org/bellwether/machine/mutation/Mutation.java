@@ -18,6 +18,7 @@ import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.machine.keyspace.RouteKind;
 import org.bellwether.machine.keyspace.ScriptPages;
+import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
@@ -186,6 +187,26 @@ public sealed interface Mutation {
 
     /// Replaces all elements.
     record Load(Location key, ValueType type, List<Element> elements) implements OfCollection {}
+
+    // Strings in pieces, from version 8 on.
+
+    /// Gives a key the pieces of a string.
+    ///
+    /// @param patch for the string that the key had before the command
+    record SplitString(Location key, Patch patch) implements Staged, OfKey {}
+
+    /// See [StringPieces#patch].
+    record PatchPiece(Location key, int offset, Bytes bytes) implements OfCollection {
+        public PatchPiece {
+            if (bytes.length() > StringPieces.endOfPiece(offset) - offset)
+                throw new IllegalArgumentException("a patch exceeds its piece");
+        }
+
+        @Override
+        public ValueType type() {
+            return ValueType.STRING;
+        }
+    }
 
     // The end of a command: what each changed key holds, in the order of their commit.
 

@@ -58,6 +58,8 @@ final class MutationCodes {
     static final int CANCEL_MEMBERS = 48;
     static final int NOTE_QUEUE = 49;
     static final int DRAIN = 50;
+    static final int SPLIT_STRING = 51;
+    static final int PATCH_PIECE = 52;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A change of a string: it is cut or filled with zeros to `length`, and gets `bytes` at `offset`.
 public record Patch(int length, int offset, Bytes bytes) {
+    /// The JDK compares with vector instructions, but only forwards, so it gets short runs.
+    private static final int COMPARED_BYTES = 256;
+
     public Patch {
         if (offset < 0 || (long) offset + bytes.length() > length
                 || length > Limits.STRING_BYTES_MAX)
@@ -29,6 +32,9 @@ public record Patch(int length, int offset, Bytes bytes) {
         int from = Arrays.mismatch(old, made);
         if (from < 0) return new Patch(made.length, 0, Bytes.EMPTY);
         int to = made.length;
+        while (to - from > COMPARED_BYTES
+                && Arrays.equals(old, to - COMPARED_BYTES, to, made, to - COMPARED_BYTES, to))
+            to -= COMPARED_BYTES;
         while (old[to - 1] == made[to - 1])
             to--;
         return new Patch(made.length, from, Bytes.wrap(Arrays.copyOfRange(made, from, to)));

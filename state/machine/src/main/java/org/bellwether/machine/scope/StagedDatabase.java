@@ -1,5 +1,6 @@
 package org.bellwether.machine.scope;
 
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Versioned;
@@ -8,6 +9,7 @@ import org.bellwether.machine.keyspace.KeyNote;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.mutation.Patch;
 import org.bellwether.machine.scope.StagedKeys.Slot;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +106,26 @@ public final class StagedDatabase {
         var slot = discarded(key);
         slot.string = value;
         slot.deadline = deadline;
+    }
+
+    /// Like [#setString], in pieces. The log gets only what differs from the key's row.
+    StoredCollection split(Bytes key, Bytes value) {
+        var slot = slot(key);
+        staged.record(new Mutation.SplitString(slot.key,
+                Patch.between(Patch.baseIn(slot.before), value)));
+        long deadline = slot.deadline;
+        emptied(slot).deadline = deadline;
+        var pieces = StoredCollection.empty(ValueType.STRING, staged.blocks);
+        StringPieces.load(pieces.tree(), value.array());
+        staged.attach(slot, pieces);
+        return pieces;
+    }
+
+    /// Overwrites bytes within one piece of the key's string.
+    void patch(Bytes key, int offset, byte[] bytes) {
+        var slot = slot(key);
+        staged.record(new Mutation.PatchPiece(slot.key, offset, Bytes.wrap(bytes)));
+        StringPieces.patch(Objects.requireNonNull(slot.collection).tree(), offset, bytes);
     }
 
     // Keys of any type.

@@ -20,6 +20,7 @@ import org.bellwether.machine.keyspace.KeyNote;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LargeStrings;
 import org.bellwether.machine.keyspace.QueueRow;
+import org.bellwether.machine.keyspace.SplitStrings;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
@@ -243,6 +244,19 @@ final class StagedKeys {
         return null;
     }
 
+    /// A split string reports the same kinds as the direct mutations of a row do.
+    private Kind kindOfChange(Slot slot) {
+        if (slot.collection == null || slot.collection.number(SplitStrings.MARK) == 0
+                || events.isEmpty())
+            return Kind.SET;
+        return switch (events.getFirst().name()) {
+            case "append" -> Kind.APPENDED_TO;
+            case "setrange" -> Kind.OVERWRITTEN;
+            case "copy_to" -> Kind.COPIED_TO;
+            default -> Kind.SET;
+        };
+    }
+
     private boolean commit(Location at, Slot slot, ChangedKeyspace to) {
         var collection = slot.collection;
         if (!slot.needsCommit()) return false;
@@ -261,8 +275,8 @@ final class StagedKeys {
                 || LargeStrings.length(slot.before) != LargeStrings.NONE);
         boolean isString = slot.type() == ValueType.STRING;
         if (wasString || isString) {
-            var after = isString ? to.stored(at.database(), at.key()) : null;
-            to.notifier().addChange(after == null ? Kind.DELETED : Kind.SET, at,
+            var after = isString ? to.reported(at) : null;
+            to.notifier().addChange(after == null ? Kind.DELETED : kindOfChange(slot), at,
                     to.nextRevision(), after);
         }
         return true;

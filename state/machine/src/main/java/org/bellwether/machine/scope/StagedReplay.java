@@ -3,6 +3,7 @@ package org.bellwether.machine.scope;
 import java.util.ArrayList;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.Patch;
@@ -55,6 +56,8 @@ public final class StagedReplay {
                 slot.deadline = deadline;
                 staged.work.addBytes(patch.length());
             }
+            case Mutation.SplitString(var key, var patch) ->
+                databaseOf(key).split(key.key(), patch.applyTo(Patch.baseIn(slot(key).before)));
             case Mutation.StoreNothing(var key) -> databaseOf(key).emptied(stored(key));
         }
     }
@@ -85,6 +88,8 @@ public final class StagedReplay {
                 long to = Math.min(range.to(), size);
                 tree.removeRange(Math.min(range.from(), to), to);
             }
+            case Mutation.PatchPiece patch ->
+                StringPieces.patch(tree, patch.offset(), patch.bytes().array());
             case Mutation.Load load -> {
                 tree.removeRange(0, size);
                 tree.load(load.elements());

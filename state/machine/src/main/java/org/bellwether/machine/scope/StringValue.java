@@ -4,12 +4,15 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.machine.keyspace.SplitStrings;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
-/// The string of one key, as one command sees and changes it. Up to [Limits#valueBytesMax] it is one row; a longer one is a
-/// tree of [StringPieces]. All methods count their work. The caller announces its changes.
+/// The string of one key, as one command sees and changes it. It is one row, or a tree of
+/// [StringPieces] if it exceeds [Limits#valueBytesMax] or is [split][SplitStrings]. All methods
+/// count their work. The caller announces its changes.
 ///
 /// After a change through one object, other objects for the same key must not be used.
 public final class StringValue {
@@ -53,7 +56,7 @@ public final class StringValue {
         scope.work().addBytes(bytes.length);
         scope.keys().setString(key, Bytes.wrap(bytes));
         var value = new StringValue(scope, key, null, bytes);
-        if (bytes.length > scope.limits().valueBytesMax()) value.splitIntoPieces();
+        if (bytes.length > scope.limits().valueBytesMax()) value.putIntoPieces();
         return value;
     }
 
@@ -63,12 +66,26 @@ public final class StringValue {
         if (refusal != null) throw new RefusalException(refusal);
     }
 
+    /// Whether a change of a part leaves a string of this length in one row.
+    public static boolean staysRow(long length, Limits limits, int rulesVersion) {
+        return length <= limits.valueBytesMax()
+                && (length <= StringPieces.PIECE_BYTES || rulesVersion < RulesVersion.V8);
+    }
+
+    /// Splits a long string before its key moves, so that the log does not get its bytes.
+    public static void prepareMove(CommandScope scope, Bytes key) {
+        if (scope.rulesVersion() < RulesVersion.V8 || scope.keys().type(key) != ValueType.STRING)
+            return;
+        var value = findOrCreate(scope, key);
+        if (value.length() > SplitStrings.REWRITTEN_BYTES_MAX) value.markChanged();
+    }
+
     public int length() {
         return pieces == null ? row.length : (int) pieces.number(StringPieces.LENGTH);
     }
 
     /// Returns a new array with `length` bytes from an offset on. Bytes behind the string's end are
-    /// zeros. Each read of a large string copies at least one piece, so a loop should read
+    /// zeros. Each read counts at least one piece as work, so a loop should read
     /// [StringPieces#PIECE_BYTES] at a time.
     public byte[] read(long offset, int length) {
         Objects.checkIndex(offset, Long.MAX_VALUE);
@@ -89,6 +106,11 @@ public final class StringValue {
     /// @throws RefusalException if the string would exceed [Limits#STRING_BYTES_MAX]
     public void write(long offset, byte[] bytes) {
         checkLength(Objects.checkIndex(offset, Long.MAX_VALUE));
+        if (isPatchedAt(Math.max(length(), offset + bytes.length))) {
+            checkLength(offset + bytes.length);
+            patch((int) offset, bytes);
+            return;
+        }
         growTo(offset + bytes.length);
         scope.work().addBytes(bytes.length);
         if (pieces != null) {
@@ -101,10 +123,12 @@ public final class StringValue {
 
     /// See [StoredCollection#markChanged].
     public void markChanged() {
-        if (pieces == null)
-            copyRow(row.length);
-        else
+        if (pieces != null)
             pieces.markChanged();
+        else if (isPatchedAt(row.length))
+            patch(0, Bytes.EMPTY.array());
+        else
+            copyRow(row.length);
     }
 
     /// Appends zeros if the string is shorter than this. In a large string they take no space.
@@ -113,10 +137,37 @@ public final class StringValue {
     public void growTo(long length) {
         checkLength(length);
         if (length <= length()) return;
-        if (pieces == null && length <= scope.limits().valueBytesMax()) {
+        if (isPatchedAt(length)) {
+            patch((int) length, Bytes.EMPTY.array());
+        } else if (pieces == null && length <= scope.limits().valueBytesMax()) {
             copyRow((int) length);
         } else {
-            (pieces == null ? splitIntoPieces() : pieces).setNumber(StringPieces.LENGTH, length);
+            (pieces == null ? putIntoPieces() : pieces).setNumber(StringPieces.LENGTH, length);
+        }
+    }
+
+    private boolean isPatchedAt(long length) {
+        int version = scope.rulesVersion();
+        return version >= RulesVersion.V8
+                && (pieces != null || !staysRow(length, scope.limits(), version));
+    }
+
+    /// Writes into pieces, and records only these bytes.
+    private void patch(int offset, byte[] bytes) {
+        int before = length();
+        int end = offset + bytes.length;
+        boolean isSplit = Math.max(before, end) <= scope.limits().valueBytesMax();
+        if (pieces == null) pieces = scope.keys().split(key, Bytes.wrap(row));
+        row = Bytes.EMPTY.array();
+        pieces.setNumber(StringPieces.LENGTH, Math.max(before, end));
+        pieces.setNumber(SplitStrings.MARK, isSplit ? 1 : 0);
+        // A zero at the end of a piece brings the zeros before it.
+        for (int at = before; isSplit && at < offset; at = StringPieces.endOfPiece(at))
+            scope.keys().patch(key, Math.min(offset, StringPieces.endOfPiece(at)) - 1, new byte[1]);
+        scope.work().addBytes(bytes.length);
+        for (int at = offset; at < end; at = StringPieces.endOfPiece(at)) {
+            int to = Math.min(end, StringPieces.endOfPiece(at));
+            scope.keys().patch(key, at, Arrays.copyOfRange(bytes, at - offset, to - offset));
         }
     }
 
@@ -127,7 +178,7 @@ public final class StringValue {
         scope.keys().setString(key, Bytes.wrap(row));
     }
 
-    private StoredCollection splitIntoPieces() {
+    private StoredCollection putIntoPieces() {
         var made = scope.keys().replaceKeepingExpiry(key, ValueType.STRING);
         StringPieces.write(made.tree(), 0, row);
         made.setNumber(StringPieces.LENGTH, row.length);

@@ -275,6 +275,19 @@ public final class Block {
         return block;
     }
 
+    /// Returns the value of an element without copying it.
+    ByteBuffer view(int index) {
+        int at = valueAt(index);
+        return ByteBuffer.wrap(bytes).slice(at, start(index + 1) - at);
+    }
+
+    /// Returns this block or a copy, with other bytes in a part of an element's value.
+    Block withBytes(int index, int offset, byte[] part) {
+        var block = isNew ? this : copied();
+        block.view(index).put(offset, part);
+        return block;
+    }
+
     /// Keeps what follows the block in its array: zeros, or the rest of a key's row.
     private Block copied() {
         var block = new Block(bytes.clone());

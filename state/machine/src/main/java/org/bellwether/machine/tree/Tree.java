@@ -1,5 +1,6 @@
 package org.bellwether.machine.tree;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.machine.tree.TreeShape.Growth;
@@ -71,6 +72,20 @@ public final class Tree {
         return index < 0 ? null : counted(block.value(index));
     }
 
+    /// Like [#get], and counts the same work, but copies nothing. The result must not be changed,
+    /// and is valid until the tree changes.
+    public @Nullable ByteBuffer view(byte[] key) {
+        var block = root;
+        while (!block.isLeaf())
+            block = child(block, block.childFor(key));
+        work.add(SEARCH_STEPS);
+        int index = block.search(key);
+        if (index < 0) return null;
+        var value = block.view(index);
+        work.addBytes(value.limit());
+        return value;
+    }
+
     /// Returns the number of smaller keys, which is the position that the key has or would get.
     public long rank(byte[] key) {
         long rank = 0;
@@ -131,6 +146,32 @@ public final class Tree {
         var changed = put(child, element, isFirst && index == 0,
                 isLast && index == block.count() - 1);
         return withChild(block, index, child, changed, previous == null ? 1 : 0);
+    }
+
+    /// Overwrites a part of a value. The listener is not told: the caller records the change.
+    ///
+    /// @param lengthMin an absent or shorter value is first filled with zeros to this length
+    public void overwrite(byte[] key, int lengthMin, int offset, byte[] part) {
+        var leaf = root;
+        long id = 0;
+        while (!leaf.isLeaf()) {
+            int index = leaf.childFor(key);
+            id = leaf.childId(index);
+            leaf = child(leaf, index);
+        }
+        int index = leaf.search(key);
+        if (index < 0 || leaf.view(index).limit() < lengthMin) {
+            var value = ByteBuffer.allocate(lengthMin);
+            if (index >= 0) value.put(leaf.view(index));
+            longestAdded = Math.max(longestAdded, key.length + lengthMin);
+            setRoot(put(root, new Element(key, value.put(offset, part).array()), true, true));
+            if (previous == null) size++;
+        } else if (root.isLeaf()) {
+            root = leaf.withBytes(index, offset, part);
+        } else {
+            store.write(id, leaf.withBytes(index, offset, part));
+        }
+        isChanged = true;
     }
 
     /// Removes a key, and returns its value, or null.

@@ -2,6 +2,7 @@ package org.bellwether.redis.command;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Read;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.redis.toolkit.CommandError;
@@ -25,6 +26,16 @@ public interface PlanContext {
 
     /// Whether the client's port allows `FLUSHALL` and `FLUSHDB`.
     boolean allowsFlush();
+
+    /// Whether the node that runs the step knows [Read.Inspect].
+    default boolean canInspect() {
+        return false;
+    }
+
+    /// Returns the read for a command that needs a key's type, length or times, but not its value.
+    default Read.Plain describe(Bytes key) {
+        return canInspect() ? new Read.Inspect(key) : new Read.Describe(key);
+    }
 
     /// Counts a use of these keys of the selected database, for eviction.
     default void touch(List<Bytes> keys) {}

@@ -15,6 +15,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.StoreCall;
 import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.scope.StagedDatabase;
+import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandPlan;
@@ -121,6 +122,7 @@ public final class DatabaseCommands {
         if (target.number() == call.keys().number()) throw new CommandError(SAME_KEY);
         boolean moves = call.keys().type(key) != null && target.type(key) == null;
         if (moves) {
+            StringValue.prepareMove(call, key);
             call.keys().move(key, target);
             call.keys().announce(key, StagedDatabase.GENERIC_EVENT, "move_from");
             target.announce(key, StagedDatabase.GENERIC_EVENT, "move_to");

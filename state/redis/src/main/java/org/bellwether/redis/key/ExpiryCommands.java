@@ -14,7 +14,6 @@ import java.util.function.LongUnaryOperator;
 import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Expiry;
-import org.bellwether.api.Read;
 import org.bellwether.api.Versioned;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandPlan;
@@ -122,19 +121,19 @@ public final class ExpiryCommands {
     }
 
     private static CommandPlan ttl(PlanContext context, Arguments arguments) {
-        return expiry(arguments, expires -> nearestSecond(millisLeft(context, expires)));
+        return expiry(context, arguments, expires -> nearestSecond(millisLeft(context, expires)));
     }
 
     private static CommandPlan pttl(PlanContext context, Arguments arguments) {
-        return expiry(arguments, expires -> millisLeft(context, expires));
+        return expiry(context, arguments, expires -> millisLeft(context, expires));
     }
 
     private static CommandPlan expiretime(PlanContext context, Arguments arguments) {
-        return expiry(arguments, ExpiryCommands::nearestSecond);
+        return expiry(context, arguments, ExpiryCommands::nearestSecond);
     }
 
     private static CommandPlan pexpiretime(PlanContext context, Arguments arguments) {
-        return expiry(arguments, LongUnaryOperator.identity());
+        return expiry(context, arguments, LongUnaryOperator.identity());
     }
 
     private static long millisLeft(PlanContext context, long expires) {
@@ -144,8 +143,9 @@ public final class ExpiryCommands {
     /// The reply is -2 without the key, and -1 without an expiry.
     ///
     /// @param reply computes the reply from the expiry in milliseconds since 1970
-    private static CommandPlan expiry(Arguments arguments, LongUnaryOperator reply) {
-        return new CommandPlan(new Read.Describe(arguments.bytes(1)), (result, out) -> {
+    private static CommandPlan expiry(PlanContext context, Arguments arguments,
+            LongUnaryOperator reply) {
+        return new CommandPlan(context.describe(arguments.bytes(1)), (result, out) -> {
             var value = ReplyFormats.value(result);
             if (value == null) {
                 out.integer(-2);

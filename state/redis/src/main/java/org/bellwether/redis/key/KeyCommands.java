@@ -110,7 +110,7 @@ public final class KeyCommands {
     }
 
     private static CommandPlan type(PlanContext context, Arguments arguments) {
-        return new CommandPlan(new Read.Describe(arguments.bytes(1)), TYPE);
+        return new CommandPlan(context.describe(arguments.bytes(1)), TYPE);
     }
 
     // Renames and copies.

@@ -5,7 +5,6 @@ import static org.bellwether.redis.command.Family.KEY;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.machine.number.Integers;
 import org.bellwether.redis.command.CommandDefinition;
@@ -61,7 +60,7 @@ public final class ObjectCommands {
     }
 
     private static CommandPlan encoding(PlanContext context, Arguments arguments) {
-        return about(arguments, (value, out) -> out.bulkString(value.encoding()));
+        return about(context, arguments, (value, out) -> out.bulkString(value.encoding()));
     }
 
     private static String encoding(Bytes value) {
@@ -71,26 +70,27 @@ public final class ObjectCommands {
 
     /// Redis has no such command. Revisions only rise, so that of a lock is a fencing number.
     private static CommandPlan revision(PlanContext context, Arguments arguments) {
-        return about(arguments, (value, out) -> out.integer(value.history().modified().number()));
+        return about(context, arguments,
+                (value, out) -> out.integer(value.history().modified().number()));
     }
 
     private static CommandPlan refcount(PlanContext context, Arguments arguments) {
-        return about(arguments, (_, out) -> out.integer(1));
+        return about(context, arguments, (_, out) -> out.integer(1));
     }
 
     /// The last access is not stored, because every read would then be a write.
     private static CommandPlan idletime(PlanContext context, Arguments arguments) {
-        return about(arguments, (_, out) -> out.integer(0));
+        return about(context, arguments, (_, out) -> out.integer(0));
     }
 
     private static CommandPlan freq(PlanContext context, Arguments arguments) {
-        return about(arguments, (_, out) -> out.error("ERR An LFU maxmemory policy is not"
+        return about(context, arguments, (_, out) -> out.error("ERR An LFU maxmemory policy is not"
                 + " selected, access frequency not tracked. Please note that when switching"
                 + " between policies at runtime LRU and LFU data will take some time to adjust."));
     }
 
-    private static CommandPlan about(Arguments arguments, Answer answer) {
-        return new CommandPlan(new Read.Describe(arguments.bytes(2)), (result, out) -> {
+    private static CommandPlan about(PlanContext context, Arguments arguments, Answer answer) {
+        return new CommandPlan(context.describe(arguments.bytes(2)), (result, out) -> {
             switch (result) {
                 case Result.Described collection -> answer.write(collection, out);
                 case Result.Found(var string) -> answer.write(new Result.Described(string,
@@ -105,7 +105,7 @@ public final class ObjectCommands {
         if (arguments.count() != 3 && !sampled) throw CommandError.syntax();
         if (sampled && arguments.integer(4) < 0) throw CommandError.syntax();
         long key = arguments.bytes(2).length();
-        return about(arguments, (value, out) -> out
+        return about(context, arguments, (value, out) -> out
                 .integer(key + value.bytes() + ROW_BYTES));
     }
 }

@@ -83,7 +83,7 @@ public final class StringCommands {
     public static List<CommandDefinition> definitions() {
         return List.of(
                 STRING.command("append", 3, WRITE, DENYOOM, FAST).key(RW, INSERT)
-                        .cost("O(N) where N is the length of the resulting value.")
+                        .cost("O(N) where N is the number of bytes written.")
                         .plannedBy(StringCommands::append)
                         .since("2.0.0", "Appends bytes to a value."),
                 STRING.command("decr", 2, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
@@ -130,7 +130,7 @@ public final class StringCommands {
                         .plannedBy(StringCommands::mget)
                         .since("1.0.0", "Returns the values of several keys."),
                 STRING.command("setrange", 4, WRITE, DENYOOM).key(RW, UPDATE)
-                        .cost("O(N) where N is the length of the resulting value.")
+                        .cost("O(N) where N is the number of bytes written.")
                         .plannedBy(StringCommands::setrange).since("2.2.0",
                                 "Overwrites a part of a value, and extends the value if needed."),
                 STRING.command("strlen", 2, READONLY, FAST).key(RO)
@@ -149,7 +149,7 @@ public final class StringCommands {
     }
 
     private static CommandPlan strlen(PlanContext context, Arguments arguments) {
-        return new CommandPlan(new Read.Describe(arguments.bytes(1)), LENGTH);
+        return new CommandPlan(context.describe(arguments.bytes(1)), LENGTH);
     }
 
     /// The part of a string that `GETRANGE` names.
