@@ -410,12 +410,16 @@ final class Leader implements Role {
     private void readRequested(NodeId replica, Message.ReadRequest request) {
         if (core.commitIndex() < termStart) {
             core.out.send(replica, new Message.ReadReply(core.term(), request.ticket(), null));
-        } else if (request.term() == core.term() && core.isMajorityWith(replica)) {
+        } else if (request.term() == core.term() && isConfirmedBy(replica)) {
             core.out.send(replica,
                     new Message.ReadReply(core.term(), request.ticket(), core.commitIndex()));
         } else {
             rounds.add(replica, request.ticket());
         }
+    }
+
+    boolean isConfirmedBy(NodeId replica) {
+        return core.commitIndex() >= termStart && core.isMajorityWith(replica);
     }
 
     long round() {

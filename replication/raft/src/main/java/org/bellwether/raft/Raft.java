@@ -498,6 +498,12 @@ public class Raft {
         return role instanceof Leader leader ? leader.leaseRound() : 0;
     }
 
+    /// Whether a request that this replica has sent in the current term proves that no later leader
+    /// than this node existed then.
+    public boolean isConfirmedBy(NodeId replica) {
+        return role instanceof Leader leader && leader.isConfirmedBy(replica);
+    }
+
     /// The leader of this term, which may be this node; null if it is unknown.
     public @Nullable NodeId leader() {
         return role.leader();

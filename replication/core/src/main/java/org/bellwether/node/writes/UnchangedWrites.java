@@ -6,10 +6,12 @@ import java.util.List;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.AppliedState;
+import org.bellwether.transport.Addressee;
 
 /// Executed writes that have changed nothing, such as failed attempts at a lock. They take no entry
 /// and no sync, but their outcomes show the state at the end of the leader's log. So they wait for two
@@ -17,7 +19,8 @@ import org.bellwether.storage.AppliedState;
 ///
 /// * That state exists: the last entry before them is committed.
 /// * It was the latest one: a majority has answered this leader after they arrived, either by a round
-///   of heartbeats or by committing a later entry of the same term.
+///   of heartbeats or by committing a later entry of the same term. With three voters, a write
+///   from a replica brings this proof along, because it names the term in which the replica sent it.
 ///
 /// If a later term comes first, no write behind them has taken effect, so they run again.
 final class UnchangedWrites {
@@ -75,7 +78,21 @@ final class UnchangedWrites {
         var batch = new Batch(raft.last(), writes, heldBytes);
         batches.addLast(batch);
         bytes += heldBytes;
-        safeguards.confirmLeadership(reads, outcome -> confirmed(batch, outcome));
+        batch.isConfirmed = areConfirmedBySenders(raft, writes);
+        if (batch.isConfirmed)
+            applied(new Position(raft.term(), tables.appliedIndex()));
+        else
+            safeguards.confirmLeadership(reads, outcome -> confirmed(batch, outcome));
+    }
+
+    private static boolean areConfirmedBySenders(Raft raft, ExecutedWrites writes) {
+        var thisLeader = Addressee.leaderOf(raft.term());
+        for (var write : writes.callers()) {
+            if (!(write.id instanceof RequestId.Forwarded id) || !write.addressee.equals(thisLeader)
+                    || !raft.isConfirmedBy(id.node()))
+                return false;
+        }
+        return true;
     }
 
     private void confirmed(Batch batch, Outcome outcome) {
