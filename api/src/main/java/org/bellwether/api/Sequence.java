@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and writes that the leader performs in their order, and commits together. Unlike a
 /// [Command.Transaction], each step stands by itself, and the leader may stop before any of them.
-/// The result is [Result.Performed]. A sequence that is refused has performed no step.
+/// The result is [Result.Performed]. A sequence that is refused has performed no step. The leader
+/// always stops before a blocking command of Redis that would have to wait.
 ///
 /// A later write of the same caller can overtake a sequence, so wait for its outcome first,
 /// or send another sequence that names it in `after`.

@@ -45,7 +45,10 @@ class SharedCommitsTest {
             "MULTI; INCR n; GET n; EXEC; GET k", "SET k v; GETDEL k", "INCR n; GETEX n EX 900",
             "HINCRBY h f 1; HGETALL h", "RPUSH l v; LLEN l; LPOP l", INCR_SCRIPT + "; GET n",
             INCR_SCRIPT + "; PUBLISH news m", "MULTI; INCR n; PUBLISH news m; EXEC",
-            "INCR n; EVAL_RO return(redis.call('get','n')) 0");
+            "INCR n; EVAL_RO return(redis.call('get','n')) 0", "GETEX n EX 900",
+            "RPUSH l v; BRPOP none l 0", "RPUSH l v; BLMOVE l to LEFT LEFT 0; BLMPOP 0 1 to LEFT",
+            "ZADD z 1 m; BZPOPMIN z 0", "XADD s * f v; XREAD COUNT 1 BLOCK 0 STREAMS s 0",
+            "XADD s * f v; XREADGROUP GROUP g c COUNT 1 BLOCK 0 STREAMS s >");
     private static final List<String> CACHE_SHAPES = List.of("GET big; INCR n",
             "GET big; EXPIRE big 900", "GETEX big EX 900", "MGET big missing big; INCR n",
             "HGETALL hash; INCR n", "HGETALL hash; EXPIRE hash 900", "MGET big; EXPIRE big 900",
@@ -124,11 +127,82 @@ class SharedCommitsTest {
 
     @Test
     void fiftyRepetitionsOfEachShapeTakeFewEntries() throws IOException {
+        admin.say("XGROUP CREATE s g 0 MKSTREAM");
         for (var node : ports.leaderAndReplica()) {
             var client = ports.connect(node);
             assertAll(SHAPES.stream().map(
                     shape -> atBest(4, shape, () -> entriesOf(client, repeat(50, shape)).count())));
         }
+    }
+
+    @Test
+    void blockingPopsOfABacklogShareEntries_besideAnotherWorker_andAreConfirmed()
+            throws IOException {
+        admin.say("CONFIG SET redeliver-prefixes jobs");
+        ports.connect(replica).line("BRPOP urgent 0");
+        for (var node : ports.leaderAndReplica()) {
+            var worker = new CacheClient(ports.connect(node));
+            var client = ports.connect(node);
+            var pops = new AtomicInteger();
+            assertAll(atBest(4, "entries", () -> {
+                admin.say("RPUSH jobs" + " job".repeat(50));
+                assertEquals(50L, client.say("LLEN jobs"));
+                pops.addAndGet(50);
+                return entriesOf(client, repeat(50, "BRPOP urgent jobs 0")).count();
+            }));
+            await("confirmations", () -> worker.info("redelivery_confirmed_pops") == pops.get());
+        }
+    }
+
+    @Test
+    void aBlockingPopInAPipelineLeavesTheElementToAnOlderOne() throws IOException {
+        var older = ports.connect(leader);
+        for (var node : ports.leaderAndReplica()) {
+            older.line("BLPOP jobs 0");
+            awaitReply("INFO clients", "blocked_clients:1");
+            assertEquals(List.of(2L, List.of("jobs", "b"), 0L),
+                    ports.connect(node).sayAll("RPUSH jobs a b; BLPOP jobs 0; LLEN jobs"));
+            assertEquals(List.of("jobs", "a"), older.read());
+        }
+    }
+
+    @Test
+    void requestsBehindAPopThatMustWaitRunOnceAndAfterIt() throws IOException {
+        admin.say("CONFIG SET redeliver-prefixes jobs");
+        for (var node : ports.leaderAndReplica()) {
+            var stats = new CacheClient(ports.connect(node));
+            var client = ports.connect(node);
+            client.lines("SET n 0; RPUSH jobs a; " + repeat(3, "BLPOP jobs 0; INCR n")
+                    + "SET n 0 BAD; BLPOP jobs 0.01; XREAD BLOCK 1 STREAMS s $; PING; GET n");
+            assertEquals(List.of("+OK", 1L, List.of("jobs", "a"), 1L), client.read(4));
+            await("a blocked client", () -> stats.info("blocked_clients") == 1);
+            assertEquals(List.of("1", 2L), admin.sayAll("GET n; RPUSH jobs b c"));
+            assertEquals(List.of(List.of("jobs", "b"), 2L, List.of("jobs", "c"), 3L,
+                    "-ERR syntax error", "null array", "null array", "+PONG", "3"), client.read(9));
+        }
+        for (var node : ports.leaderAndReplica()) {
+            await("no open pop", () -> !CompletableFuture
+                    .supplyAsync(node.node.redelivery()::hasUnconfirmed, ports.loop()).join());
+        }
+        assertEquals(0L, admin.say("LLEN jobs"));
+    }
+
+    @Test
+    void aPollThroughAReplicaNeedsNoRoundOfHeartbeats() throws IOException {
+        var client = ports.connect(replica);
+        client.say("SET k v");
+        var rounds = new AtomicInteger();
+        replica.transport.dropsReceived = each -> {
+            if (each instanceof PeerMessage.Consensus(Message.Heartbeat _))
+                rounds.incrementAndGet();
+            return false;
+        };
+        assertAll(atBest(5, "rounds", () -> {
+            rounds.set(0);
+            for (int i = 0; i < 50; i++)
+                assertEquals("null", client.say("RPOP none"));
+            return rounds.get();
+        }));
     }
 
     @Test

@@ -13,7 +13,9 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.log.Recovered;
+import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
@@ -152,7 +154,7 @@ final class NodeWiring {
                 replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), cycles,
                 replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
-                queues));
+                queues, cycles::mayPassWaits));
         this.largeValues = new LargeValueWrites(limits, loop, platform.random(), local,
                 cycles::store,
                 writes);
@@ -251,6 +253,11 @@ final class NodeWiring {
         /// The report on job queues shows how many consumers are blocked on each.
         int callsWaitingFor(Location key) {
             return waits.countFor(key);
+        }
+
+        /// The blocking pops of a pipeline run as writes, but must not overtake waiting calls.
+        boolean mayPassWaits(WaitingCall pop, OpenEntry entry) {
+            return waits.mayPass(pop, entry);
         }
 
         void popExceededLimit() {

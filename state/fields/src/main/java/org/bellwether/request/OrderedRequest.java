@@ -15,7 +15,7 @@ public interface OrderedRequest extends Consumer<Outcome> {
         /// The store performs the writes of a connection in their order.
         WRITE,
         /// It may need a second trip to the store, which nothing must overtake: a write that
-        /// returns a stored value, or a script that begins as a read.
+        /// returns a stored value, a script that begins as a read, or a blocking command.
         EXCLUSIVE,
         /// A message that is published at the turn of its reply, without the log.
         MESSAGE

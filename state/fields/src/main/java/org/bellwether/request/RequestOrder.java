@@ -122,6 +122,14 @@ public class RequestOrder {
         }
     }
 
+    /// Forgets the request that is starting a group, and all that wait behind it.
+    public void withdrawAll() {
+        if (running != 1) throw new IllegalStateException("other requests are running");
+        running = 0;
+        returned = 0;
+        waiting.clear();
+    }
+
     /// Whether no group is running.
     public boolean isIdle() {
         return running == 0;

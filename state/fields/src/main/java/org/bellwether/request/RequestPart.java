@@ -28,11 +28,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param request contains no other request
 public record RequestPart(int database, StoreRequest request) {
-    /// Returns a single command with its database, without a wrapper that selects it.
-    public static RequestPart of(Command command) {
-        return command instanceof Command.InDatabase(int other, var inner)
+    /// Returns a single request with its database, without a wrapper that selects it.
+    public static RequestPart of(StoreRequest request) {
+        if (request instanceof Read.InDatabase(int other, var read))
+            return new RequestPart(other, read);
+        return request instanceof Command.InDatabase(int other, var inner)
                 ? new RequestPart(other, inner)
-                : new RequestPart(0, command);
+                : new RequestPart(0, request);
     }
 
     /// Returns the call if the part is a command of Redis; otherwise null.

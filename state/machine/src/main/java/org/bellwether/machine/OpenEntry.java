@@ -25,6 +25,7 @@ import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.machine.redelivery.PollFinder;
+import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.tree.TurnOverException;
@@ -174,6 +175,13 @@ public final class OpenEntry {
             isFinalReadOver = true;
             return null;
         }
+    }
+
+    /// Returns a scope to look at collections after the writes so far. It is valid until the next
+    /// write, and throws [TurnOverException] when it has used up the budget of one command.
+    public CommandScope inspect(int database) {
+        host.budget().renew();
+        return readCalls.scope(keyspace, database, new Work(Long.MAX_VALUE));
     }
 
     /// Runs the commands of one write at one revision, so that no watcher sees a part of it.

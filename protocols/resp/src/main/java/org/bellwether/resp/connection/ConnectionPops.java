@@ -222,6 +222,12 @@ final class ConnectionPops {
         return part.database() == 0 ? pop : new Command.InDatabase(part.database(), pop);
     }
 
+    /// Called for a request that has had no effect, and starts again.
+    void abandon(RespRequest request) {
+        var pop = running.remove(request);
+        if (pop != null) pop.delivery.abandon();
+    }
+
     /// Called before each reply is written.
     ///
     /// @param isSilent whether the connection drops its replies

@@ -76,6 +76,12 @@ final class ConnectionStore implements RequestOrder.Host {
         order.onReplied();
     }
 
+    /// See [RequestOrder#withdrawAll].
+    void withdrawAll() {
+        order.withdrawAll();
+        lastPop = null;
+    }
+
     void afterReply(RespRequest request) {
         noteOutcome(request.outcome());
         if (request.equals(lastPop)) lastPop = null;

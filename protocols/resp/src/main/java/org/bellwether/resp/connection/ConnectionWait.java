@@ -14,7 +14,8 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.jspecify.annotations.Nullable;
 
-/// The blocking command of one connection, such as `BLPOP`. It runs alone, and the requests behind it wait.
+/// The blocking command of one connection, such as `BLPOP`. It runs alone, and the requests behind
+/// it wait. In a pipeline it is first *tried* as a [BlockingStep], so that it shares a commit.
 public final class ConnectionWait {
     private static final RespRequest.Reply NO_REPLY = _ -> {
     };
@@ -37,6 +38,7 @@ public final class ConnectionWait {
     private boolean isFinal;
     /// Whether the next blocking command closes the connection in place of running.
     private boolean isRetired;
+    private boolean hasFoundData;
     /// As in Redis, the timeout of a command begins when those before it have stopped blocking.
     private long unblockedNanos = System.nanoTime();
 
@@ -52,7 +54,24 @@ public final class ConnectionWait {
         return WaitingCall.mayWait(call) ? call : null;
     }
 
-    /// @param started [blocks][RespRequest#blocks]
+    /// Whether a blocking command may be tried. A connection that is not plain would notice a
+    /// second start, and only a wait outlasts a missing leader.
+    ///
+    /// @param followsTry whether another command is being tried, which has passed these checks
+    boolean mayTry(RespRequest next, boolean followsTry) {
+        var session = connection.session();
+        if (isFinal || next.mustWait() || !(next.mayWrite() || session.reads().areLinearizable()))
+            return false;
+        return followsTry || (session.isPlain() && connection.store().allowsSequences()
+                && session.server().store().node().leaderServes());
+    }
+
+    /// Whether the last blocking command has returned data, so that the next may find some too.
+    boolean hasFoundData() {
+        return hasFoundData;
+    }
+
+    /// @param started [blocks][RespRequest#blocks], or [is tried][RespRequest#isTried]
     void start(RespRequest started) {
         var denial = started.denial();
         if (denial != null) throw new CommandError(denial.error());
@@ -66,8 +85,12 @@ public final class ConnectionWait {
         var call = connection.pops().begin(started, Objects
                 .requireNonNull(callOf(started.action(), started.arguments(), session.isResp3())));
         if (call == null) return;
-        request = started;
         var waiting = new WaitingCall(session.database(), call);
+        if (started.isTried()) {
+            started.submit(new BlockingStep(started, waiting));
+            return;
+        }
+        request = started;
         boolean isOfGroup = call.signature().waitForm() == WaitForm.GROUP_READ;
         if (isOfGroup) groupReads.showConsumerAlive(started, waiting);
         long waitedNanos = System.nanoTime() - Math.max(started.arrivedNanos(), unblockedNanos);
@@ -82,6 +105,7 @@ public final class ConnectionWait {
 
     private void onOutcome(RespRequest answered, Outcome outcome) {
         var reply = earlyReply;
+        hasFoundData = outcome instanceof Outcome.Applied(Result.Output _, var _);
         request = null;
         wait = Wait.ENDED;
         if (!isFinal) earlyReply = null;

@@ -13,13 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// replies, then the waiting ones.
 ///
 /// To start a request is to check and plan it; `RequestOrder` decides when it reaches the store.
-/// *Pipelined* requests start while others run. The rest, such as `WATCH`, `AUTH` and blocking
-/// commands, run alone.
+/// *Pipelined* requests start while others run. The rest, such as `WATCH` and `AUTH`, run alone.
+///
+/// A blocking command is pipelined while it is *tried* ([ConnectionWait]). If it must wait after
+/// all, permissions and the time can change meanwhile, so the requests behind it start again later.
+/// Only reads and writes of keys can do that, so no others start behind it.
 final class PendingRequests {
     /// A started request takes this much more, for its plan and its place in the order.
     private static final int PLAN_BYTES = 128;
     private static final long LONG_WAIT_NANOS = Duration.ofMillis(500).toNanos();
     private static final int STARTED_MAX = 4 * Limits.RESP_PIPELINE_MAX;
+    private static final int TRY_WINDOW_MIN = 8;
 
     private final RespBounds bounds;
     private final ConnectionStore store;
@@ -28,6 +32,11 @@ final class PendingRequests {
     private final Deque<RespRequest> waiting = new ArrayDeque<>();
     private final Deque<RespRequest> started = new ArrayDeque<>();
     private long startedBytes;
+    /// The started requests that are tried.
+    private int tries;
+    /// Limits the started requests while one is tried. It shrinks at a restart and grows with each
+    /// reply, so that a pipeline on an empty queue is not planned again for each of its commands.
+    private int tryWindow = STARTED_MAX;
     private boolean isFirstAlone;
     private boolean isLastChance;
     private long readsStarted;
@@ -86,8 +95,38 @@ final class PendingRequests {
 
     boolean mayStart(RespRequest next) {
         return started.isEmpty() || (!isFirstAlone && started.size() < STARTED_MAX
-                && startedBytes + next.bytes() <= bounds.startedBytes() && isPipelined(next)
-                && !lacksPermit(next));
+                && startedBytes + next.bytes() <= bounds.startedBytes()
+                && (tries == 0 || (started.size() < tryWindow && canRestart(next)))
+                && (isPipelined(next) || tries(next)) && !lacksPermit(next));
+    }
+
+    /// Whether the next request is a blocking command that is tried together with its neighbours.
+    boolean tries(RespRequest next) {
+        if (!next.blocks() || !canRestart(next)) return false;
+        var blocking = next.connection().blocking();
+        return (!started.isEmpty() || (hasWaiting() && blocking.hasFoundData()))
+                && blocking.mayTry(next, tries > 0);
+    }
+
+    private static boolean canRestart(RespRequest request) {
+        return Action.plannerOf(request.action()) != null && request.large == null
+                && !LargePlans.takes(request);
+    }
+
+    /// Returns a tried command that must wait, and all behind it, to the waiting requests.
+    void restartFrom(RespRequest tried) {
+        store.withdrawAll();
+        RespRequest last;
+        do {
+            last = started.removeLast();
+            release(last);
+            if (last.earlyReply() == null) onReplied(last);
+            share.returnPermit(last);
+            last.connection().pops().abandon(last);
+            waiting.addFirst(last.restarted(last.equals(tried)));
+            memory.addArguments(waiting.getFirst());
+        } while (!last.equals(tried));
+        tryWindow = TRY_WINDOW_MIN;
     }
 
     /// Whether the next request waits for [Admission], or the first has been in the store for long.
@@ -117,8 +156,7 @@ final class PendingRequests {
     /// Drops the replies behind the last request that has a place in the order.
     void dropLastEarlyReplies() {
         while (!started.isEmpty() && started.getLast().earlyReply() != null) {
-            startedBytes -= started.getLast().bytes();
-            memory.release(started.removeLast());
+            release(started.removeLast());
         }
     }
 
@@ -159,6 +197,13 @@ final class PendingRequests {
     private void add(RespRequest request) {
         started.addLast(request);
         startedBytes += request.bytes();
+        if (request.isTried()) tries++;
+    }
+
+    private void release(RespRequest removed) {
+        startedBytes -= removed.bytes();
+        if (removed.isTried()) tries--;
+        memory.release(removed);
     }
 
     /// A read that waits for data counts only from its result on, because invalidations wait for running reads.
@@ -183,10 +228,10 @@ final class PendingRequests {
 
     RespRequest removeFirst() {
         var first = started.removeFirst();
-        startedBytes -= first.bytes();
+        if (first.isTried()) tryWindow = Math.min(tryWindow + TRY_WINDOW_MIN, STARTED_MAX);
         var step = first.step();
         if (step != null) store.onReplied(step);
-        memory.release(first);
+        release(first);
         return first;
     }
 

@@ -31,6 +31,7 @@ final class RequestDispatcher {
     void start(RespRequest request) {
         // Before the request, because it may change the protocol.
         session.tracking().sendInvalidations();
+        if (pending.tries(request)) request.onTried();
         dispatch(request);
         if (!session.multi().isOpen()) session.tracking().onStarted(request.name());
     }
@@ -38,7 +39,7 @@ final class RequestDispatcher {
     private void dispatch(RespRequest request) {
         session.begin(request.name());
         server.turnLimit().onRequest();
-        server.counters().commands++;
+        if (!request.isRestarted()) server.counters().commands++;
         // An invalid request gets its own error in every state of the connection.
         var command = request.command();
         if (command != null && !session.auth().admit(command, request.arguments())) {
@@ -56,13 +57,13 @@ final class RequestDispatcher {
         if (server.config().cluster() && redirect(request, multi)) return;
         var monitors = server.node().monitors();
         if (monitors.isActive() && command != null && !command.is(CommandFlag.ADMIN)
-                && request.denial() == null)
+                && !request.isRestarted() && request.denial() == null)
             monitors.show(session.database(), ClientLine.remote(session), request.arguments());
         if (request.joinsTransaction()) {
             answer(request, (_, _, reply) -> multi.queue(request, reply));
             return;
         }
-        if (request.blocks()) {
+        if (request.blocks() || request.isTried()) {
             start(request, (Action.Task) session.connection().blocking()::start);
             return;
         }

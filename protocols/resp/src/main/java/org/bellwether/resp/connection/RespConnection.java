@@ -666,6 +666,12 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return blocking;
     }
 
+    /// See [PendingRequests#restartFrom].
+    void restartFrom(RespRequest tried) {
+        pending.restartFrom(tried);
+        activate();
+    }
+
     /// The time of a wait counts neither as idle nor as the latency of its request.
     void onWaitEnded(RespRequest request) {
         timeouts.restartSilence();

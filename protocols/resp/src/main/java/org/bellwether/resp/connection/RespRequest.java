@@ -72,6 +72,9 @@ public final class RespRequest implements Consumer<Outcome> {
     private boolean isWritingExec;
     private boolean isPoppingExec;
     private boolean mute;
+    private boolean isTried;
+    private boolean isRestarted;
+    private boolean mustWait;
     private long arrivedNanos;
     private long startedNanos;
     private long executionNanos;
@@ -472,7 +475,7 @@ public final class RespRequest implements Consumer<Outcome> {
     private void onAnswered() {
         state = State.ANSWERED;
         connection.share().returnPermit(this);
-        if (blocks) connection.onWaitEnded(this);
+        if (blocks()) connection.onWaitEnded(this);
         renewTracking();
         connection.activate();
     }
@@ -494,7 +497,34 @@ public final class RespRequest implements Consumer<Outcome> {
 
     /// Whether the request waits for data, outside of a transaction. It then runs alone.
     boolean blocks() {
-        return blocks;
+        return blocks && !isTried;
+    }
+
+    /// Whether this blocking command runs as a [BlockingStep], and so does not [block][#blocks].
+    boolean isTried() {
+        return isTried;
+    }
+
+    void onTried() {
+        isTried = true;
+    }
+
+    /// Whether this blocking command has been tried in vain.
+    boolean mustWait() {
+        return mustWait;
+    }
+
+    boolean isRestarted() {
+        return isRestarted;
+    }
+
+    /// Returns this request as it has arrived, to be checked and planned again.
+    RespRequest restarted(boolean waits) {
+        var again = new RespRequest(connection, requireCommand(), arguments);
+        again.setArrived(arrivedNanos);
+        again.isRestarted = true;
+        again.mustWait = waits;
+        return again;
     }
 
     /// For a script, the answer can change while the request waits.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The part of a request that goes to the store, in its place in the `RequestOrder`. It is itself
 /// the callback of the store, which asks it for the memory of a result.
 abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCaller
-        permits ReadStep, WriteStep, ReadingScriptStep, MessageStep {
+        permits ReadStep, WriteStep, ReadingScriptStep, MessageStep, BlockingStep {
     final RespRequest request;
     private final boolean isAllowedInPause;
     private boolean runsByItself;

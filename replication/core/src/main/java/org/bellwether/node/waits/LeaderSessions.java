@@ -9,6 +9,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
@@ -51,6 +52,10 @@ final class LeaderSessions {
 
     int countFor(Location key) {
         return queues.countFor(key);
+    }
+
+    boolean mayPass(WaitingCall call, OpenEntry entry) {
+        return isServing && queues.mayPass(call, entry);
     }
 
     void received(NodeId from, PeerMessage.WaitRequests message) {

@@ -2,6 +2,7 @@ package org.bellwether.node.waits;
 
 import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.scope.CommandScope;
 
 /// Counts the elements that waiting calls could take from this node's tables.
 record Supply(Machine machine) {
@@ -9,7 +10,11 @@ record Supply(Machine machine) {
     private static final long GROUP_IS_GONE = Long.MAX_VALUE;
 
     long count(Source source) {
-        var scope = machine.inspect(source.database());
+        return count(source, machine.inspect(source.database()));
+    }
+
+    /// Counts in another state of the source's database.
+    long count(Source source, CommandScope scope) {
         var group = source.group();
         if (group == null) {
             return scope.keys().type(source.key()) == source.type()

@@ -22,6 +22,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.RedeliveryScope;
+import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.node.requests.RequestId;
@@ -82,6 +83,21 @@ final class WaitQueues {
     int countFor(Location key) {
         var ofKey = index.get(key.database(), key.key());
         return ofKey == null ? 0 : ofKey.values().stream().mapToInt(queue -> queue.users).sum();
+    }
+
+    /// Whether a call outside the queues would take nothing from those in them, if it ran as the
+    /// next write of this entry.
+    boolean mayPass(WaitingCall call, OpenEntry entry) {
+        if (!arrived.isEmpty()) return false;
+        for (var source : Source.of(call, supply.machine().calls())) {
+            var ofKey = index.get(source.database(), source.key());
+            var queue = ofKey == null ? null : ofKey.get(source);
+            if (queue == null || (queue.waiting.isEmpty() && queue.reserved == 0)) continue;
+            long count = supply.count(source, entry.inspect(source.database()));
+            if (count > 0 && (!queue.waiting.isEmpty() || count - queue.reserved < call.count()))
+                return false;
+        }
+        return true;
     }
 
     // Requests of nodes.

@@ -10,6 +10,7 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.request.RulesVersion;
@@ -107,6 +108,14 @@ public final class Waits {
     /// Counts the calls of all nodes that wait to take from a key; 0 unless this node leads.
     public int countFor(Location key) {
         return leading == null ? 0 : leading.countFor(key);
+    }
+
+    /// Whether this leader may perform a blocking pop as the next write of the entry, because it
+    /// takes nothing from the calls that wait.
+    public boolean mayPass(WaitingCall pop, OpenEntry entry) {
+        var leader = parts.host().leader();
+        return leading != null && leader != null && leader.term() == leading.term
+                && leading.mayPass(pop, entry);
     }
 
     /// Messages to this peer or from it may be lost.

@@ -12,15 +12,18 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.request.RequestPart;
 import org.bellwether.transport.PeerCodec;
 import org.jspecify.annotations.Nullable;
 
 /// Performs the steps of a [Sequence] in the leader's open entry (ADR 13). It handles only the easy
 /// case: a step that is slow or large, or lacks space, is taken back and *declined*. Its node then
-/// sends it by itself. It lives for one term.
+/// sends it by itself. So is a blocking call that finds nothing, or would take an element from an
+/// older one. The executor lives for one term.
 ///
 /// A sequence that follows another runs only if that one is complete and has changed something. Its
 /// entry and its receipt then come first in the log, so it can never run again behind this one.
@@ -73,7 +76,14 @@ final class SequenceExecutor {
         long roomBytes = Math.min(sequence.replyBytesMax(), outcomeBytesMax);
         boolean declinesNext = false;
         for (var step : sequence.steps()) {
+            var blocking = blockingCallOf(step);
+            if (blocking != null && !mayPassWaits(blocking, entry)) {
+                declinesNext = true;
+                break;
+            }
             var outcome = attempt(entry, write, step);
+            if (blocking != null && outcome instanceof Outcome.Applied(Result.Absent _, var _))
+                outcome = null;
             long bytes = outcome == null ? 0 : PeerCodec.bytesOf(outcome);
             if (outcome == null || bytes > roomBytes) {
                 entry.takeBack();
@@ -91,6 +101,23 @@ final class SequenceExecutor {
         }
         return new Result.Performed(outcomes, declinesNext, entry.bytes() > bytesBefore,
                 entry.clockMillis());
+    }
+
+    /// Returns null unless the step waits if it finds nothing.
+    private static @Nullable WaitingCall blockingCallOf(StoreRequest step) {
+        var part = RequestPart.of(step);
+        var call = part.call();
+        return call != null && WaitingCall.mayWait(call)
+                ? new WaitingCall(part.database(), call)
+                : null;
+    }
+
+    private boolean mayPassWaits(WaitingCall call, OpenEntry entry) {
+        try {
+            return !call.call().signature().writes() || parts.mayPassWaits().test(call, entry);
+        } catch (TurnOverException tooSlow) {
+            return false;
+        }
     }
 
     /// Returns null to decline the step.
