@@ -22,12 +22,15 @@ public final class BenchRun {
             return;
         }
         var options = parse(Path.of(args[0]), arguments);
-        if (options.loads().isEmpty()) {
+        if (options.loads().isEmpty() && options.sweep().isEmpty()) {
             measureParts(options);
             return;
         }
         try (var launcher = new Launcher(options.dir())) {
-            System.out.println(compareLoads(options, launcher));
+            if (options.sweep().isEmpty())
+                System.out.println(compareLoads(options, launcher));
+            else
+                CommandSweep.print(options, launcher);
         }
     }
 
@@ -74,6 +77,8 @@ public final class BenchRun {
             ResultPage page) throws IOException {
         switch (part) {
             case REDIS -> new RedisComparison(options, launcher).measure(page);
+            case SWEEP -> CommandSweep.measure(options, launcher, page);
+            case JOBS -> JobLibraryComparison.measure(options, launcher, page);
             case STEADY -> new SteadyBench(options.steady()).measure(options, launcher, page);
             case POSTGRES -> PostgresComparison.measure(options, launcher, page);
             case WARMUP -> WarmUpBench.measure(options, launcher, page);

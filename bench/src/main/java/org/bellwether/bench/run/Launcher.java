@@ -152,7 +152,8 @@ final class Launcher implements AutoCloseable {
     }
 
     private void cleanUp() {
-        for (var process : List.copyOf(started)) {
+        // Clients end before their servers, or they would report the lost connections.
+        for (var process : List.copyOf(started).reversed()) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().onExit().join();
         }

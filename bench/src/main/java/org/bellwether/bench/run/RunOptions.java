@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param home    the checkout that is measured
 /// @param against the commit or checkout of `--compare`; null in any other run
 /// @param loads   empty in a run of parts
+/// @param sweep   the cases of `--sweep`; empty in any other run
 /// @param setting the name and value of a cluster setting for this checkout; empty for none
 /// @param turn    for how long one system gets one load
 /// @param steady  for how long one system gets the fixed rate
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// @param dir     for the data of all servers, on the disk to be measured
 /// @param out     gets the page and the charts
 record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<String> loads,
-        List<String> setting, String memoryLimit, int rounds, Duration turn, Duration steady,
-        int keys, Path dir, Path out) {
+        List<SweepCase> sweep, List<String> setting, String memoryLimit, int rounds, Duration turn,
+        Duration steady, int keys, Path dir, Path out) {
     static final String USAGE = """
             bench/run [--only PART,...] [--rounds 5] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
                       [--steady-seconds 600]
@@ -40,11 +41,18 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             The servers' data is in --dir, by default data/bench. Their logs stay there, one file for each part.
             It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
             etcd, wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ and ioredis.
+            The part jobs needs Debian's ruby-sidekiq, python3-celery and python3-rq.
 
             bench/run --loads LOAD,... [--rounds 6] [--seconds 2] [--keys 100000] [--memory-limit 2g] [--dir DIR]
 
             Prints throughput and latency beside those of Redis with `appendfsync always`, in a few minutes.
             Both run in the deployed setup of RESULTS.md, but without TLS, as for its web process.
+
+            bench/run --sweep NAME,... [--memory-limit 2g] [--dir DIR]
+
+            Times commands on values of many sizes in the same setup, and prints those that are slowest beside Redis.
+            A NAME is all, a command such as SET, or one of the families string, bitmap, hyperloglog, hash, list, set,
+            zset, geo, stream, script and keyspace. The cases are in bench/src/main/resources/sweep.txt.
 
             bench/run --compare VERSION [--loads LOAD,...] [--rounds 6] [--seconds 2] [--keys 100000]
                       [--memory-limit 2g] [--setting NAME=VALUE] [--dir DIR]
@@ -58,7 +66,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             .formatted(Part.names(List.of(Part.values())), CommitComparison.USUAL_LOADS);
 
     enum Part {
-        REDIS, STEADY, WARMUP, CONNECT, IDLE, FAILOVER, SLOWDISK, START, DISTANCE, POSTGRES, RATIS, HTTP, GRPC, WATCH, SIZE, IMPORT, BACKLOG;
+        REDIS, SWEEP, JOBS, STEADY, WARMUP, CONNECT, IDLE, FAILOVER, SLOWDISK, START, DISTANCE, POSTGRES, RATIS, HTTP, GRPC, WATCH, SIZE, IMPORT, BACKLOG;
 
         /// Returns the value of `--only` for these parts.
         static String names(List<Part> parts) {
@@ -82,10 +90,13 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
         boolean compares = arguments.contains("--compare") || arguments.contains("--loads");
         var ofThisMode = compares ? "loads|memory-limit" : "only|out|steady-seconds";
         if (arguments.contains("--compare")) ofThisMode += "|compare|setting";
+        var known = arguments.contains("--sweep")
+                ? "sweep|memory-limit"
+                : "rounds|seconds|keys|" + ofThisMode;
         var given = new HashMap<String, String>();
         for (int i = 0; i < arguments.size(); i += 2) {
             var name = arguments.get(i);
-            if (!name.matches("--(rounds|seconds|keys|dir|" + ofThisMode + ")"))
+            if (!name.matches("--(dir|" + known + ")"))
                 throw new IllegalArgumentException("unknown option " + name);
             if (i + 1 == arguments.size())
                 throw new IllegalArgumentException(name + " needs a value");
@@ -95,10 +106,12 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
         if (against != null && !Checkout.exists(home, against))
             throw new IllegalArgumentException(against + " is neither a commit nor a checkout");
         var only = given.get("--only");
+        var sweep = given.get("--sweep");
         return new RunOptions(home, against, only == null ? EnumSet.allOf(Part.class) : parts(only),
                 compares
                         ? loads(given.getOrDefault("--loads", CommitComparison.USUAL_LOADS))
                         : List.of(),
+                sweep == null ? List.of() : SweepCase.named(List.of(sweep.split(",", -1))),
                 setting(given.get("--setting")),
                 given.getOrDefault("--memory-limit", BellNodes.DEPLOYED_MEMORY_LIMIT),
                 number(given, "--rounds", compares ? 6 : 5),
