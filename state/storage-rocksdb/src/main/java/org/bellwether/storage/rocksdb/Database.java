@@ -57,7 +57,9 @@ final class Database {
     /// Whether [#drain] may have stopped because of the log.
     private volatile boolean hasStoppedForLog;
     private final Object draining = new Object();
-    private final BatchWriter rows = new BatchWriter();
+    /// Serves all buffers of the usual size, because the page faults of new memory cost more than
+    /// the write itself.
+    private final WriteBatch reusedBatch;
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     /// No write-ahead log. If RocksDB would delay a write, it must refuse it.
     private final WriteOptions writing = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
@@ -91,6 +93,7 @@ final class Database {
         this.options = options;
         this.references = new References(this::close);
         options.setCreateIfMissing(place.fresh()).setErrorIfExists(place.fresh());
+        this.reusedBatch = new WriteBatch(reusedBatchBytes());
         RocksDB opened = null;
         try {
             opened = RocksDB.open(options, place.path().toString());
@@ -125,6 +128,7 @@ final class Database {
 
     private void abandon(@Nullable RocksDB opened) {
         if (opened != null) opened.close();
+        reusedBatch.close();
         writing.close();
         fromMemory.close();
         ofParts.close();
@@ -309,14 +313,26 @@ final class Database {
         }
     }
 
+    private int reusedBatchBytes() {
+        return Math.toIntExact(config.memtableBytes() / 2);
+    }
+
     private void writeAsBatch(CommitBuffer commits) {
-        var changes = commits.bytes() > BatchWriter.KEPT_BYTES_MAX
-                ? new NativeBatch(commits.bytes())
-                : rows;
-        commits.copy(changes);
-        try (var batch = changes.take()) {
-            write(batch, commits.metadata());
+        if (commits.bytes() <= reusedBatchBytes()) {
+            reusedBatch.clear();
+            writeThrough(reusedBatch, commits);
+            return;
         }
+        try (var batch = new WriteBatch(Math.toIntExact(commits.bytes()))) {
+            writeThrough(batch, commits);
+        }
+    }
+
+    private void writeThrough(WriteBatch batch, CommitBuffer commits) {
+        try (var changes = new NativeBatch(batch)) {
+            commits.copy(changes);
+        }
+        write(batch, commits.metadata());
     }
 
     /// The first file and each memtable have the metadata's row. Because of this overlap, RocksDB flushes the
@@ -499,6 +515,7 @@ final class Database {
     /// Called when the last reference was released.
     private void close() {
         db.close();
+        reusedBatch.close();
         writing.close();
         fromMemory.close();
         ofParts.close();

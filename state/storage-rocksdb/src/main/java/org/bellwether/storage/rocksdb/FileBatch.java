@@ -2,15 +2,12 @@ package org.bellwether.storage.rocksdb;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Versioned;
 import org.bellwether.storage.StorageFullException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
@@ -22,19 +19,14 @@ import org.rocksdb.SstFileWriter;
 
 /// Writes commits into sorted files, which RocksDB then takes over, all or none. A batch and a
 /// memtable would each hold a copy of all rows.
-final class FileBatch implements Batch, AutoCloseable {
+final class FileBatch extends Batch {
     /// For the rows before a [NewKeyRun], for the run, and for those behind it.
     private static final List<String> NAMES = List.of("commit.new", "commit-2.new", "commit-3.new");
-    private static final int SHORT_RECORD_BYTES_MAX = 4096;
 
     private final Path directory;
     private final Options options;
     private final EnvOptions environment = new EnvOptions();
     private final List<String> paths = new ArrayList<>();
-    /// RocksDB reads a short record from here. For arrays, it would allocate copies.
-    private final Arena arena = Arena.ofConfined();
-    private final ByteBuffer shortKey = arena.allocate(SHORT_RECORD_BYTES_MAX).asByteBuffer();
-    private final ByteBuffer shortValue = shortKey.duplicate();
     private @Nullable SstFileWriter file;
 
     private FileBatch(Path directory, Options options) {
@@ -116,35 +108,22 @@ final class FileBatch implements Batch, AutoCloseable {
     }
 
     @Override
-    public void put(byte[] key, byte[] value) {
+    void put(byte[] key, byte[] value) {
         run(() -> file().put(key, value));
     }
 
     @Override
-    public void putRow(Bytes key, Versioned row) {
-        put(Rows.key(key), Rows.value(row));
+    void put(ByteBuffer key, ByteBuffer value) {
+        run(() -> file().put(key, value));
     }
 
     @Override
-    public void copy(byte[] from, int at, int length) {
-        if (from[at] != BatchRecord.PUT || length > SHORT_RECORD_BYTES_MAX) {
-            Batch.super.copy(from, at, length);
-            return;
-        }
-        int keyAt = BatchRecord.afterLength(from, at + 1);
-        int keyEnd = keyAt + BatchRecord.length(from, at + 1);
-        shortKey.clear().put(from, at, length).limit(keyEnd - at).position(keyAt - at);
-        shortValue.limit(length).position(BatchRecord.afterLength(from, keyEnd) - at);
-        run(() -> file().put(shortKey, shortValue));
-    }
-
-    @Override
-    public void delete(byte[] key) {
+    void delete(byte[] key) {
         run(() -> file().delete(key));
     }
 
     @Override
-    public void deleteRange(byte[] from, byte[] end) {
+    void deleteRange(byte[] from, byte[] end) {
         throw new IllegalStateException("RocksDB's Java interface writes no such row to a file");
     }
 
@@ -152,6 +131,6 @@ final class FileBatch implements Batch, AutoCloseable {
     public void close() {
         if (file != null) file.close();
         environment.close();
-        arena.close();
+        super.close();
     }
 }

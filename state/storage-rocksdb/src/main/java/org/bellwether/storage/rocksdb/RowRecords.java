@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Rows, including deleted ones, in numbered arrays. A place consists of the number of the array and
 /// the offset of the record.
 ///
-/// A short row is copied into its record, in the format of a [BatchRecord] in which RocksDB gets it.
+/// A short row is copied into its record, in the format of a [BatchRecord].
 /// A longer one, such as a block of a collection, is *shared*: its record has only the key and a
 /// number in [SharedRows]. The state machine, the cache and the buffer for RocksDB then use one object.
 final class RowRecords implements FlatRecords {
@@ -131,7 +131,7 @@ final class RowRecords implements FlatRecords {
     }
 
     /// Writes a [BatchRecord].
-    static void write(ByteBuffer to, Bytes key, @Nullable Versioned value) {
+    private static void write(ByteBuffer to, Bytes key, @Nullable Versioned value) {
         writeKey(to.put(value == null ? BatchRecord.DELETE : BatchRecord.PUT), key);
         if (value != null) writeValue(to, value);
     }

@@ -1,5 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -112,10 +113,12 @@ class FlatRowsTest {
     @ValueSource(ints = {0, 1, 2})
     void batchEqualsTheOneOfRocksDb(int seed) throws RocksDBException {
         fill(seed);
-        var writer = new BatchWriter();
-        for (int place : places())
-            rows.copy(place, writer, false);
-        try (var theirs = new WriteBatch(); var ours = writer.take()) {
+        put(key("x".repeat(70_000)), row("short", 1));
+        try (var theirs = new WriteBatch();
+                var ours = new WriteBatch();
+                var writer = new NativeBatch(ours)) {
+            for (int place : places())
+                rows.copy(place, writer, false);
             for (var row : model.entrySet()) {
                 var value = row.getValue();
                 if (value == null)
@@ -123,7 +126,7 @@ class FlatRowsTest {
                 else
                     theirs.put(Rows.key(row.getKey()), Rows.value(value));
             }
-            BatchWriterTest.assertAreTheSame(theirs, ours);
+            assertArrayEquals(theirs.data(), ours.data());
         }
     }
 
