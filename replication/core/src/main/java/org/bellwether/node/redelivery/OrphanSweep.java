@@ -20,8 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// It looks at what is stored, again and again, so it also finds a pop that commits after its node has
 /// died or given up. A return names its pops, and skips those that were confirmed before it. So
 /// neither a late pop nor a late return needs a fence.
+///
+/// Listing a pop loads its elements, so a pass skips the pops that it expects to stay.
 final class OrphanSweep {
     private static final Duration PAUSE = Duration.ofMillis(250);
+    /// Skipping so many pops takes less time than reading one page from the disk.
+    private static final int SKIPPED_POPS_MAX = 8_192;
+    /// The pops of a working node return only at a great age, so one in so many passes reads all.
+    private static final int PASSES_PER_AGE_CHECK = 16;
 
     private final RedeliveryParts parts;
     private final ReturnReports reports;
@@ -31,6 +37,7 @@ final class OrphanSweep {
     private int ticksToSkip;
     private int runningWrites;
     private long returned;
+    private long passes;
 
     /// The pops of one write.
     private record Batch(NodeId node, ReturnCause cause) {}
@@ -58,7 +65,8 @@ final class OrphanSweep {
                                 RedeliveryParts.BATCH_BYTES_MAX);
         boolean isAtEnd = page.isEmpty()
                 || !raft.leads() && !page.getLast().id().node().equals(self);
-        position = isAtEnd ? null : page.getLast().id();
+        position = isAtEnd ? null : positionAfter(raft, page.getLast());
+        if (isAtEnd) passes++;
         ticksToSkip = isAtEnd ? parts.settings().cluster().ticks(PAUSE) : 0;
         var orphans = new LinkedHashMap<Batch, List<PopId>>();
         for (var pop : page) {
@@ -68,6 +76,24 @@ final class OrphanSweep {
                         .add(pop.id());
         }
         orphans.forEach(this::write);
+    }
+
+    private PopId positionAfter(Raft raft, KeptPops.Summary last) {
+        var id = last.id();
+        if (id.node().equals(parts.settings().self())) return skipUndecided(id);
+        boolean skipsNode = passes % PASSES_PER_AGE_CHECK != 0 && whyReturns(raft, last) == null;
+        return skipsNode ? new PopId(id.node(), 0) : id;
+    }
+
+    /// Passes over the adjacent older pops that this process will still decide.
+    private PopId skipUndecided(PopId from) {
+        var id = from;
+        for (int i = 0; i < SKIPPED_POPS_MAX && id.number() > 0; i++) {
+            var older = new PopId(id.node(), id.number() - 1);
+            if (whyOwnPopReturns.apply(older) != null) break;
+            id = older;
+        }
+        return id;
     }
 
     private void write(Batch batch, List<PopId> pops) {
