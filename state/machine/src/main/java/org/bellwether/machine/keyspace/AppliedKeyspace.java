@@ -1,6 +1,7 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The keys as the last applied entry has left them.
 public final class AppliedKeyspace implements Keyspace {
     private final RowStorage storage;
+    private final CardinalityCache cardinalities = new CardinalityCache();
     private long lookedUpBytes;
     private long earliestEndMillis = Long.MAX_VALUE;
     private Catalog catalog = Catalog.read(1, _ -> null);
@@ -51,6 +53,14 @@ public final class AppliedKeyspace implements Keyspace {
                 return storage.metadata();
             }
         };
+    }
+
+    @Override
+    public long cardinality(int database, Bytes key, LongSupplier estimate) {
+        var row = stored(database, key);
+        return row == null || CollectionRow.isIn(row)
+                ? estimate.getAsLong()
+                : cardinalities.get(key, row.value(), estimate);
     }
 
     private void noteEnd(long deadline) {

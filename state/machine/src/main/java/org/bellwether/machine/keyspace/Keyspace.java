@@ -1,6 +1,7 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Revision;
@@ -55,6 +56,11 @@ public interface Keyspace {
     /// this key; otherwise null.
     default @Nullable Object takeNote(ChangedKeyspace.Location key, Versioned row) {
         return null;
+    }
+
+    /// Returns the estimate for the HyperLogLog in a key, or an earlier one for the same bytes.
+    default long cardinality(int database, Bytes key, LongSupplier estimate) {
+        return estimate.getAsLong();
     }
 
     /// Whether a row with this deadline has expired.

@@ -1,11 +1,13 @@
 package org.bellwether.machine.scope;
 
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.KeyNote;
+import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
@@ -106,6 +108,11 @@ public final class StagedDatabase {
         var slot = discarded(key);
         slot.string = value;
         slot.deadline = deadline;
+    }
+
+    /// See [Keyspace#cardinality]. The command must not have changed the key.
+    public long cardinality(Bytes key, LongSupplier estimate) {
+        return staged.keyspace.cardinality(number, key, estimate);
     }
 
     /// Like [#setString], in pieces. The log gets only what differs from the key's row.

@@ -49,17 +49,20 @@ public final class HyperLogLogCommands {
 
     /// Unlike Redis, it does not store the count in the value, so that it needs no entry in the log.
     private static void count(Invocation call) {
+        call.reply().integer(call.count() == 2
+                ? call.keys().cardinality(call.key(1), () -> estimate(call))
+                : estimate(call));
+    }
+
+    private static long estimate(Invocation call) {
         var union = new Registers(call.work());
         for (int i = 1; i < call.count(); i++) {
             var sketch = find(call, i);
             if (sketch == null) continue;
-            if (call.count() == 2 && sketch.hasCachedCount()) {
-                call.reply().integer(sketch.cachedCount());
-                return;
-            }
+            if (call.count() == 2 && sketch.hasCachedCount()) return sketch.cachedCount();
             sketch.mergeInto(union);
         }
-        call.reply().integer(union.estimate());
+        return union.estimate();
     }
 
     private static void merge(Invocation call) {

@@ -15,29 +15,51 @@ final class Registers {
     /// 1 / (2 ln 2).
     private static final double ALPHA = 0.7213475204444817;
 
-    private final byte[] ranks;
+    /// The highest bit of each byte, which no rank has.
+    private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
+
+    /// Eight registers in each word, from its lowest byte on.
+    private final long[] ranks;
     private final Work work;
 
     Registers(Work work) {
         work.addBytes(COUNT);
-        this.ranks = new byte[COUNT];
+        this.ranks = new long[COUNT / Long.BYTES];
         this.work = work;
     }
 
     int get(int index) {
-        return ranks[index];
+        return (byte) (ranks[index / Long.BYTES] >> shiftOf(index));
     }
 
     void raise(int index, int rank) {
-        ranks[index] = (byte) Math.max(ranks[index], rank);
+        raiseEight(index / Long.BYTES, (long) rank << shiftOf(index));
+    }
+
+    private static int shiftOf(int index) {
+        return index % Long.BYTES * Byte.SIZE;
+    }
+
+    /// Raises the registers of a word at once. A byte of the difference keeps its highest bit if the
+    /// register is at least as high already.
+    void raiseEight(int word, long eight) {
+        long stays = ((ranks[word] | HIGH_BITS) - eight) & HIGH_BITS;
+        long kept = stays - (stays >>> (Byte.SIZE - 1));
+        ranks[word] = (ranks[word] & kept) | (eight & ~kept);
     }
 
     /// The improved estimator of Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches" (2017).
     long estimate() {
         work.add(2 * PASS_STEPS);
         var histogram = new int[Long.SIZE];
-        for (byte rank : ranks)
-            histogram[rank]++;
+        for (long eight : ranks) {
+            if (eight == 0) {
+                histogram[0] += Long.BYTES;
+                continue;
+            }
+            for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE)
+                histogram[(int) (eight >> shift) & (Long.SIZE - 1)]++;
+        }
         double m = COUNT;
         double sum = m * tau((m - histogram[RANK_BITS + 1]) / m);
         for (int rank = RANK_BITS; rank >= 1; rank--)

@@ -170,11 +170,14 @@ final class Sketch {
 
     private void mergeDenseInto(Registers registers) {
         work.add(Registers.PASS_STEPS);
-        // Three bytes hold four registers.
-        for (int index = 0, at = HEADER_BYTES; index < Registers.COUNT; index += 4, at += 3) {
-            int four = byteAt(at) | (byteAt(at + 1) << 8) | (byteAt(at + 2) << 16);
-            for (int i = 0; i < 4; i++)
-                registers.raise(index + i, (four >> (i * REGISTER_BITS)) & REGISTER_MASK);
+        var dense = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        for (int word = 0; word < Registers.COUNT / Long.BYTES; word++) {
+            // Six bytes hold eight registers. They move apart in fours, in pairs, and one by one.
+            long bits = dense.getLong(HEADER_BYTES + REGISTER_BITS * word - 2) >>> 16;
+            bits = (bits & 0xff_ffffL) | ((bits >>> 24) << 32);
+            bits = (bits & 0x0000_0fff_0000_0fffL) | ((bits << 4) & 0x0fff_0000_0fff_0000L);
+            bits = (bits & 0x003f_003f_003f_003fL) | ((bits << 2) & 0x3f00_3f00_3f00_3f00L);
+            registers.raiseEight(word, bits);
         }
     }
 
