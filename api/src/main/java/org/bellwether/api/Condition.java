@@ -9,6 +9,8 @@ public sealed interface Condition {
     Condition ALWAYS = new Always();
     /// See [Absent].
     Condition ABSENT = new Absent();
+    /// See [Vacant].
+    Condition VACANT = new Vacant();
     /// See [Exists].
     Condition EXISTS = new Exists();
 
@@ -18,7 +20,7 @@ public sealed interface Condition {
     static boolean holds(Condition condition, @Nullable Versioned current) {
         return switch (condition) {
             case Always _ -> true;
-            case Absent _ -> current == null;
+            case Absent _, Vacant _ -> current == null;
             case Exists _ -> current != null;
             case At(var modified) -> current != null && current.modified().equals(modified);
             case ValueIs(var value) -> current != null && current.value().equals(value);
@@ -31,6 +33,10 @@ public sealed interface Condition {
 
     /// The key does not exist (HTTP's `If-None-Match: *`, Redis's `NX`).
     record Absent() implements Condition {}
+
+    /// Like [Absent], but a refusal leaves out the bytes of the key's value, which can be long. It
+    /// needs cluster version 8.
+    record Vacant() implements Condition {}
 
     /// The key exists, at any revision (HTTP's `If-Match: *`, Redis's `XX`).
     record Exists() implements Condition {}

@@ -524,7 +524,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
 
     static long bytes(Condition condition) {
         return switch (condition) {
-            case Condition.Always _, Condition.Absent _, Condition.Exists _, Condition.At _ -> 0;
+            case Condition.Always _, Condition.Absent _, Condition.Vacant _, Condition.Exists _, Condition.At _ ->
+                0;
             case Condition.ValueIs(var value) -> value.length();
             case Condition.ValueIsNot(var value) -> value.length();
         };

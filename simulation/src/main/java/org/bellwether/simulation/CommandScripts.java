@@ -32,7 +32,7 @@ final class CommandScripts {
                 .result() instanceof Result.Found(var row) ? row : null;
         boolean writes = switch (command.condition()) {
             case Condition.Always _ -> true;
-            case Condition.Absent _ -> found == null;
+            case Condition.Absent _, Condition.Vacant _ -> found == null;
             case Condition.Exists _ -> found != null;
             case Condition.At(var modified) -> found != null && found.modified().equals(modified);
             case Condition.ValueIs _, Condition.ValueIsNot _ ->

@@ -38,7 +38,7 @@ public enum Capability {
     SCANS_IN_TRANSACTIONS,
     /// The reads and writes of a connection can share a commit.
     SEQUENCES,
-    /// A transaction can describe a string without returning it.
+    /// The leader can describe a string, or refuse to replace it, without returning it.
     INSPECTION,
     /// A push cancels the kept element that its connection has popped.
     PUSH_BACK;

@@ -253,7 +253,7 @@ class MachineTest {
                 var now = table.get(single.key());
                 boolean holds = switch (single.condition()) {
                     case Condition.Always _ -> true;
-                    case Condition.Absent _ -> now == null;
+                    case Condition.Absent _, Condition.Vacant _ -> now == null;
                     case Condition.Exists _ -> now != null;
                     case Condition.At(var at) -> now != null && now.modified().equals(at);
                     case Condition.ValueIs(var value) ->

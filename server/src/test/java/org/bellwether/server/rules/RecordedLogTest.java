@@ -102,6 +102,7 @@ class RecordedLogTest {
                 .flatMap(RecordedLogTest::kinds).forEach(missing::remove);
 
         // They need later versions, whose logs have no commands.
+        missing.remove(Condition.Vacant.class.getName());
         missing.remove(Read.Inspect.class.getName());
         missing.remove(Read.Fetch.class.getName());
         assertEquals(Set.of(), missing, "these are in no recorded log");

@@ -7,6 +7,7 @@ import java.util.UUID;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -70,6 +71,7 @@ final class Version8Encodings {
         samples.add("health with waiting clients", new PeerMessage.Health(1, false, false, true));
         samples.add("inspection",
                 new Command.Transaction(List.of(), List.of(new Read.Inspect(KEY))));
+        samples.add("put into a vacant key", new Command.Put(KEY, KEY, Condition.VACANT));
         return samples.entries();
     }
 

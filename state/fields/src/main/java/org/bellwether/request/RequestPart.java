@@ -126,7 +126,8 @@ public record RequestPart(int database, StoreRequest request) {
     /// Whether a client could find out the value by trying conditions.
     private static boolean showsValue(Condition condition) {
         return switch (condition) {
-            case Condition.Always _, Condition.Absent _, Condition.Exists _, Condition.At _ -> false;
+            case Condition.Always _, Condition.Absent _, Condition.Vacant _, Condition.Exists _, Condition.At _ ->
+                false;
             case Condition.ValueIs _, Condition.ValueIsNot _ -> true;
         };
     }

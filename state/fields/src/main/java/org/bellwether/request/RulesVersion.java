@@ -4,6 +4,7 @@ import java.util.List;
 import org.bellwether.api.Adopt;
 import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
@@ -57,7 +58,11 @@ public final class RulesVersion {
     /// because every node asks for each command that it applies.
     public static int neededBy(StoreRequest request) {
         return switch (request) {
-            case Command.Put put -> neededBy(put.expiry());
+            case Command.Put put -> Math.max(neededBy(put.expiry()), neededBy(put.condition()));
+            case Command.Delete delete -> neededBy(delete.condition());
+            case Command.Edit edit -> neededBy(edit.condition());
+            case Upload.Finish finish -> Math.max(V4, neededBy(finish.put()));
+            case Once once -> Math.max(V5, neededBy(once.command()));
             case Command.Expire expire -> neededBy(expire.expiry());
             case Command.AnyCall any -> any.storeCall().firstVersion();
             case Read.AnyQuery query -> query.storeCall().firstVersion();
@@ -67,7 +72,7 @@ public final class RulesVersion {
             case Command.Transaction(var watches, var steps) ->
                 Math.max(neededByWatches(watches), neededByAll(steps));
             case Read.Unchanged(var watch) -> watch.since() == null ? V4 : V7;
-            case Command.Delete _, Command.Edit _, Command.Rename _, Command.Copy _ -> V1;
+            case Command.Rename _, Command.Copy _ -> V1;
             case Command.Clear _, Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> V1;
             case Command.Join join -> join.standby() ? V6 : V1;
             case Command.Place _ -> V6;
@@ -75,9 +80,9 @@ public final class RulesVersion {
             case Command.Transfer _, Command.Upgrade _, Read.Scan _ -> V1;
             case Command.SetLeaseReads _ -> V3;
             case Command.SetSecurity _, Command.SetScripts _, Command.Program _ -> V4;
-            case Upload.Piece _, Upload.Finish _, Read.Describe _ -> V4;
+            case Upload.Piece _, Read.Describe _ -> V4;
             case Read.Program _, Read.ScanDatabase _ -> V4;
-            case Txn _, LeaseEdit _, Once _, KeepHistory _, Adopt _, Read.Fetch _ -> V5;
+            case Txn _, LeaseEdit _, KeepHistory _, Adopt _, Read.Fetch _ -> V5;
             case RangeRead _, ChangesRead _ -> V5;
             case Sequence _, Read.Inspect _ -> V8;
             case Command.StopProgram _, ScriptEdit _, NoteEdit _ -> V5;
@@ -107,6 +112,10 @@ public final class RulesVersion {
         for (int i = 0; i < watches.size(); i++)
             if (watches.get(i).since() != null) return V7;
         return V1;
+    }
+
+    private static int neededBy(Condition condition) {
+        return condition instanceof Condition.Vacant ? V8 : V1;
     }
 
     private static int neededBy(Expiry expiry) {

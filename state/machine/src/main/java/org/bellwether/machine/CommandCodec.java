@@ -96,6 +96,7 @@ public final class CommandCodec {
     private static final int AT = 3;
     private static final int VALUE_IS = 4;
     private static final int VALUE_IS_NOT = 5;
+    private static final int VACANT = 6;
 
     private static final int EXPIRES_NEVER = 0;
     private static final int EXPIRES_AS_BEFORE = 1;
@@ -305,6 +306,7 @@ public final class CommandCodec {
         switch (condition) {
             case Condition.Always _ -> into.u8(ALWAYS);
             case Condition.Absent _ -> into.u8(ABSENT);
+            case Condition.Vacant _ -> into.u8(VACANT);
             case Condition.Exists _ -> into.u8(EXISTS);
             case Condition.At(var modified) -> into.u8(AT).i64(modified.number());
             case Condition.ValueIs(var value) -> into.u8(VALUE_IS).bytes(value);
@@ -492,6 +494,7 @@ public final class CommandCodec {
         return switch (code) {
             case ALWAYS -> Condition.ALWAYS;
             case ABSENT -> Condition.ABSENT;
+            case VACANT -> Condition.VACANT;
             case EXISTS -> Condition.EXISTS;
             case AT -> new Condition.At(from.revision());
             case VALUE_IS -> new Condition.ValueIs(from.bytes());

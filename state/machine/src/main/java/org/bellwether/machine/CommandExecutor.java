@@ -224,6 +224,8 @@ public final class CommandExecutor implements RunningWrite {
             if (condition instanceof Condition.ValueIsNot(var value))
                 return refusalByValue(current, value, false);
         }
+        if (current != null && condition instanceof Condition.Vacant)
+            return reader.failed(KeyReader.withoutValue(current));
         return Condition.holds(condition, current) ? null : reader.failed(current);
     }
 

@@ -126,10 +126,15 @@ final class KeyReader {
     private Result inspected(@Nullable Versioned row) {
         if (row == null || row.value().length() <= INSPECTED_BYTES_MAX || CollectionRow.isIn(row))
             return described(row);
-        var history = new Versioned(Bytes.EMPTY, row.created(), row.modified(), row.version(),
-                row.expires());
-        return new Result.Described(keyspace.now().shown(history), ValueType.STRING.redisName(),
+        var history = keyspace.now().shown(withoutValue(row));
+        return new Result.Described(history, ValueType.STRING.redisName(),
                 ValueType.STRING.encoding(true), row.value().length());
+    }
+
+    /// Returns the row of an empty string with the same revisions and deadline.
+    static Versioned withoutValue(Versioned row) {
+        return new Versioned(Bytes.EMPTY, row.created(), row.modified(), Math.abs(row.version()),
+                row.expires());
     }
 
     /// Returns a refusal if the key has changed.

@@ -1,6 +1,7 @@
 package org.bellwether.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -82,11 +83,13 @@ class SplitStringTest {
     }
 
     @Test
-    void anInspectionReturnsNoLongValue() {
+    void anInspectionAndARefusedPutReturnNoLongValue() {
         write(leader, new Command.Put(KEY, anyBytes(500_000)));
         var outcome = leader.machine.read(new Read.Inspect(KEY));
         assertEquals(0, outcome.valueBytes());
         assertEquals(500_000, ((Result.Described) outcome.orThrow().result()).bytes());
+        var refused = write(leader, new Command.Put(KEY, KEY, Condition.VACANT));
+        assertEquals(0, assertInstanceOf(Outcome.Refused.class, refused).valueBytes());
     }
 
     @Test

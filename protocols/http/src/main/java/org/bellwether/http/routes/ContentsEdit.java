@@ -106,7 +106,7 @@ public final class ContentsEdit {
     private static @Nullable Revision expectedRevision(Condition condition) {
         return switch (condition) {
             case Condition.Always _ -> null;
-            case Condition.Absent _ -> Revision.NONE;
+            case Condition.Absent _, Condition.Vacant _ -> Revision.NONE;
             case Condition.At(var revision) -> revision;
             case Condition.Exists _, Condition.ValueIs _, Condition.ValueIsNot _ ->
                 throw BadRequest.of("If-Match takes a revision here");

@@ -360,9 +360,10 @@ final class ScriptRun implements ScriptContext {
         return options.isOnClusterPort();
     }
 
+    /// A script reads on its own node, so this works under all rules.
     @Override
-    public boolean canInspect() {
-        return true;
+    public Read.Plain describe(Bytes key) {
+        return new Read.Inspect(key);
     }
 
     @Override

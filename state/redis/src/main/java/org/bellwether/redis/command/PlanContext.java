@@ -2,6 +2,7 @@ package org.bellwether.redis.command;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Condition;
 import org.bellwether.api.Read;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
@@ -27,7 +28,7 @@ public interface PlanContext {
     /// Whether the client's port allows `FLUSHALL` and `FLUSHDB`.
     boolean allowsFlush();
 
-    /// Whether the node that runs the step knows [Read.Inspect].
+    /// Whether the cluster knows [Read.Inspect] and [Condition.Vacant].
     default boolean canInspect() {
         return false;
     }
@@ -35,6 +36,11 @@ public interface PlanContext {
     /// Returns the read for a command that needs a key's type, length or times, but not its value.
     default Read.Plain describe(Bytes key) {
         return canInspect() ? new Read.Inspect(key) : new Read.Describe(key);
+    }
+
+    /// Returns the form of a condition for a command whose reply does not show the old value.
+    default Condition withoutValue(Condition condition) {
+        return condition instanceof Condition.Absent && canInspect() ? Condition.VACANT : condition;
     }
 
     /// Counts a use of these keys of the selected database, for eviction.

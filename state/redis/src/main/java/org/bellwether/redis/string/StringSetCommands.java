@@ -148,8 +148,9 @@ public final class StringSetCommands {
         var options = new Options(arguments);
         var expiry = options.expiry.expiry("set");
         if (options.digestAt > 0) return SET.call().plan(context, arguments);
+        var condition = Objects.requireNonNullElse(options.condition, Condition.ALWAYS);
         var put = new Command.Put(arguments.bytes(1), arguments.bytes(2),
-                options.condition == null ? Condition.ALWAYS : options.condition,
+                options.returnsOld ? condition : context.withoutValue(condition),
                 expiry == null ? Expiry.NEVER : expiry, options.returnsOld);
         return new CommandPlan(put, options.returnsOld ? ReplyFormats.VALUE : ReplyFormats.OK);
     }
@@ -186,7 +187,8 @@ public final class StringSetCommands {
 
     private static CommandPlan setnx(PlanContext context, Arguments arguments) {
         return new CommandPlan(
-                new Command.Put(arguments.bytes(1), arguments.bytes(2), Condition.ABSENT),
+                new Command.Put(arguments.bytes(1), arguments.bytes(2),
+                        context.withoutValue(Condition.ABSENT)),
                 ReplyFormats.DONE);
     }
 
@@ -219,7 +221,8 @@ public final class StringSetCommands {
     }
 
     private static CommandPlan msetnx(PlanContext context, Arguments arguments) {
-        return new CommandPlan(puts(arguments, Condition.ABSENT, "msetnx"), ReplyFormats.DONE);
+        return new CommandPlan(puts(arguments, context.withoutValue(Condition.ABSENT), "msetnx"),
+                ReplyFormats.DONE);
     }
 
     private static CommandPlan msetex(PlanContext context, Arguments arguments) {
@@ -240,7 +243,8 @@ public final class StringSetCommands {
             }
         }
         var expiry = Objects.requireNonNullElse(choice.expiry("msetex"), Expiry.NEVER);
-        return new CommandPlan(puts(arguments.allBytes().subList(1, end - 1), condition, expiry),
+        var pairs = arguments.allBytes().subList(1, end - 1);
+        return new CommandPlan(puts(pairs, context.withoutValue(condition), expiry),
                 ReplyFormats.DONE);
     }
 
