@@ -327,6 +327,11 @@ final class PipelinedConnection implements RequestOrder.Host {
         }
 
         @Override
+        public boolean returnsValues() {
+            return kind == Kind.EXCLUSIVE;
+        }
+
+        @Override
         public boolean isLocal() {
             return false;
         }

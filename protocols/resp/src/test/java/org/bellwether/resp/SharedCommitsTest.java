@@ -5,6 +5,7 @@ import static org.bellwether.resp.RespCluster.assertHears;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -203,6 +204,64 @@ class SharedCommitsTest {
                 assertEquals("null", client.say("RPOP none"));
             return rounds.get();
         }));
+    }
+
+    @Test
+    void keysAsksTheLeaderOnceForAllItsPages() throws IOException {
+        admin.call("EVAL", "for i = 1, 10000 do redis.call('set', i, '') end", "0");
+        var client = ports.connect(replica);
+        var requests = new AtomicInteger();
+        leader.transport.dropsReceived = each -> {
+            if (each instanceof PeerMessage.Consensus(Message.ReadRequest _))
+                requests.incrementAndGet();
+            return false;
+        };
+        assertAll(atBest(5, "requests", () -> {
+            requests.set(0);
+            assertEquals(List.of("9999"), client.say("KEYS *9999"));
+            return requests.get();
+        }));
+    }
+
+    @Test
+    void aSingleWriteThroughAReplicaKeepsItsReturnedValueOutOfTheLog() throws IOException {
+        var client = ports.connect(replica);
+        client.sayAll(FILL_CACHE);
+        for (var write : List.of("GETEX big EX 900", "MULTI; GET big; EXPIRE big 900; EXEC"))
+            assertAll(atBest(BIG.length() / 10, write, () -> entriesOf(client, write).sum()));
+    }
+
+    /// Each needs memory for its largest possible reply before it starts.
+    @Test
+    void theTransactionsOfFiftyClientsReachTheLeaderAtOnce() throws IOException {
+        var push = "MULTI; SADD queues jobs; LPUSH jobs job; LLEN jobs; EXEC";
+        var forwarded = new AtomicInteger();
+        leader.transport.dropsReceived = each -> {
+            if (each instanceof PeerMessage.Forward it) forwarded.addAndGet(it.commands().size());
+            return each instanceof PeerMessage.Consensus;
+        };
+        var clients = new ArrayList<RespClient>();
+        for (int i = 0; i < 50; i++)
+            clients.add(ports.connect(replica));
+        for (var client : clients)
+            client.lines(push);
+        await("all transactions", () -> forwarded.get() >= clients.size());
+        holdCommits(false);
+        for (var client : clients)
+            assertInstanceOf(List.class, client.read(5).getLast());
+    }
+
+    @Test
+    void aWriteThatItsSequenceDeclinesRunsAlthoughItsClientHasLeft() throws IOException {
+        admin.say("RPUSH list " + BIG.repeat(10));
+        var client = ports.connect(leader);
+        var id = client.say("CLIENT ID");
+        holdCommits(true);
+        client.lines("MULTI; LINDEX list 0; SET done yes; EXEC");
+        awaitReply("CLIENT LIST ID " + id, "cmd=exec");
+        assertEquals(1L, admin.say("CLIENT KILL ID " + id));
+        holdCommits(false);
+        awaitReply("GET done", "yes");
     }
 
     @Test

@@ -27,6 +27,12 @@ public interface OrderedRequest extends Consumer<Outcome> {
         return kind() == Kind.READ;
     }
 
+    /// Whether it is a write that returns stored values. It travels in a sequence even without
+    /// other requests, which limits the memory for its reply and keeps the values out of the log.
+    default boolean returnsValues() {
+        return false;
+    }
+
     /// Whether it needs no other node if it starts by itself, and so works without a quorum.
     boolean isLocal();
 

@@ -225,9 +225,12 @@ public class RequestOrder {
         return true;
     }
 
-    /// Returns 0 unless a sequence takes more requests than could run together without one.
+    /// Returns 0 unless a sequence takes more requests than could run together without one, or
+    /// the first [returns values][OrderedRequest#returnsValues].
     private int lengthOfFirstSequence() {
-        if (waiting.size() == 1 || returned > 0 || waiting.getFirst().isLocal()) return 0;
+        if (returned > 0) return 0;
+        if (waiting.getFirst().returnsValues()) return countFitting();
+        if (waiting.size() == 1 || waiting.getFirst().isLocal()) return 0;
         int together = countJoining();
         int count = together == waiting.size() ? 0 : countFitting();
         return count > together ? count : 0;
@@ -291,7 +294,12 @@ public class RequestOrder {
                 putBack(sent.removeLast().requests);
             putBack(first.requests.subList(done, first.requests.size()));
         }
-        if (isCancelled) advance();
+        if (!isCancelled) return;
+        // A client may send a write and leave, also one that is too slow for its sequence.
+        if (returned > 0 && failure == null && !waiting.isEmpty()
+                && waiting.getFirst().returnsValues())
+            startFirst();
+        advance();
     }
 
     /// Returns how many requests of the sequence are done.

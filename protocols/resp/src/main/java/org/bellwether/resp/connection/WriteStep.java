@@ -30,6 +30,11 @@ final class WriteStep extends StoreStep {
     }
 
     @Override
+    public boolean returnsValues() {
+        return kind == Kind.EXCLUSIVE;
+    }
+
+    @Override
     public long patienceNanos() {
         return timeout.toNanos();
     }
