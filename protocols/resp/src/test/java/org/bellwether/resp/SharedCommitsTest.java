@@ -207,7 +207,7 @@ class SharedCommitsTest {
     }
 
     @Test
-    void keysAsksTheLeaderOnceForAllItsPages() throws IOException {
+    void scansAndWatchesShareTheirRequestsToTheLeader() throws IOException {
         admin.call("EVAL", "for i = 1, 10000 do redis.call('set', i, '') end", "0");
         var client = ports.connect(replica);
         var requests = new AtomicInteger();
@@ -219,8 +219,32 @@ class SharedCommitsTest {
         assertAll(atBest(5, "requests", () -> {
             requests.set(0);
             assertEquals(List.of("9999"), client.say("KEYS *9999"));
+            client.sayAll(repeat(10, "RANDOMKEY; SCAN 0; WATCH 1; UNWATCH"));
             return requests.get();
         }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aScanOnALaggingReplicaWaitsForAWriteSinceTheLastScan(boolean isOwn) throws IOException {
+        var client = ports.connect(replica);
+        admin.say("SET other v");
+        assertEquals(List.of(), client.say("KEYS k"));
+        replica.transport.dropsReceived = each -> each instanceof PeerMessage.Consensus it
+                && it.message() instanceof Message.Append append && append.entries().stream()
+                        .anyMatch(entry -> entry.bytes() > BIG.length());
+        if (isOwn) {
+            client.lines("KEYS k; KEYS k; SET k " + BIG + "; KEYS k");
+            assertEquals(List.of(List.of(), List.of(), "+OK"), client.read(3));
+        } else {
+            var id = client.say("CLIENT ID");
+            admin.say("SET k " + BIG);
+            client.line("KEYS k");
+            var operator = new CacheClient(ports.connect(replica));
+            await("the scan", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=keys"));
+        }
+        replica.transport.dropsReceived = _ -> false;
+        assertEquals(List.of("k"), client.read());
     }
 
     @Test

@@ -42,6 +42,10 @@ final class ConnectionStore implements RequestOrder.Host {
     /// The latest request that may take a job, until its reply is written.
     private @Nullable RespRequest lastPop;
     private boolean isWorker;
+    private long arrivedRequests;
+    /// The requests up to this number had arrived before a linearizable read began, and the
+    /// connection has only read this node's tables since.
+    private long confirmedRequests;
     private long repliedNanos = System.nanoTime();
 
     ConnectionStore(RespPortState server, RespConnection connection, ClientWrites writes,
@@ -84,6 +88,7 @@ final class ConnectionStore implements RequestOrder.Host {
 
     void afterReply(RespRequest request) {
         noteOutcome(request.outcome());
+        if (confirmedRequests > 0 && !request.readsAlone()) confirmedRequests = 0;
         if (request.equals(lastPop)) lastPop = null;
         repliedNanos = server.turnNanos();
         if (order.isIdle()) sequenceMillis = 0;
@@ -179,6 +184,23 @@ final class ConnectionStore implements RequestOrder.Host {
             reads.start(() -> read(read, consistency, timeout, caller));
     }
 
+    /// Reads for a request that [reads alone][RespRequest#readsAlone]. A linearizable read proves
+    /// that this node has every write that was acknowledged before it. So the further pages of a
+    /// scan, and the requests that were waiting behind it, need not ask the leader again.
+    void readAlone(RespRequest request, Read read, Consumer<? super Outcome> done) {
+        var reads = connection.session().reads();
+        if (reads.areLinearizable() && request.number <= confirmedRequests) {
+            reads.start(
+                    () -> read(read, Consistency.LOCAL, request.timeout(), request.caller(done)));
+            return;
+        }
+        long covered = reads.areLinearizable() ? arrivedRequests : 0;
+        read(read, request.timeout(), request.caller(outcome -> {
+            if (outcome instanceof Outcome.Applied) confirmedRequests = covered;
+            done.accept(outcome);
+        }));
+    }
+
     /// A [ReadCaller] limits the values of an `MGET` itself, so it may name any number of keys.
     private void read(Read read, Consistency consistency, Duration timeout,
             Consumer<? super Outcome> caller) {
@@ -195,6 +217,7 @@ final class ConnectionStore implements RequestOrder.Host {
     // A client that leaves.
 
     void onArrived(RespRequest request) {
+        request.number = ++arrivedRequests;
         isWorker = isWorker || isPop(request);
     }
 

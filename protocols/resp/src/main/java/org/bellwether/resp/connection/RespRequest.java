@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
@@ -81,6 +82,9 @@ public final class RespRequest implements Consumer<Outcome> {
     private @Nullable RequestTracking tracking;
     /// See [#excessOfWrite].
     private @Nullable String excess;
+
+    // Only ConnectionStore uses this field, which counts the requests of the connection.
+    long number;
 
     // Only AdmissionShare changes this field.
     long permitNanos;
@@ -289,7 +293,16 @@ public final class RespRequest implements Consumer<Outcome> {
 
     /// Like [#read(Read, Consumer)], for a caller that shows only what the client may see.
     public void readUnchecked(Read read, Consumer<? super Outcome> callback) {
-        connection.store().read(read, timeout(), caller(callback));
+        if (readsAlone())
+            connection.store().readAlone(this, read, callback);
+        else
+            connection.store().read(read, timeout(), caller(callback));
+    }
+
+    /// Whether the request runs alone, and only reads: a scan, or a `WATCH` whose keys fit into one
+    /// turn of the loop.
+    boolean readsAlone() {
+        return scans() || (name().equals(WATCH) && keyCount <= Limits.RESP_READS_MAX);
     }
 
     /// Returns the caller with which a command of several steps waits for a busy store.
