@@ -26,11 +26,18 @@ final class BlockTable {
         }
     }
 
+    @Nullable
+    Use find(long id) {
+        var use = buckets[bucketOf(id)];
+        while (use != null && use.id != id)
+            use = use.next;
+        return use;
+    }
+
     /// Returns the use of a block, which it adds if there is none.
     Use of(long id) {
-        for (var use = buckets[bucketOf(id)]; use != null; use = use.next) {
-            if (use.id == id) return use;
-        }
+        var found = find(id);
+        if (found != null) return found;
         if (size == buckets.length) rebuild(2 * size, true);
         var use = new Use(id);
         link(use);

@@ -26,6 +26,6 @@ final class HiddenTree {
         blocks.commit(keyspace);
         keyspace.rows().put(rowKey, tree.size() == 0
                 ? null
-                : ChangedRows.ownRow(Bytes.wrap(tree.root().array()), Versioned.NEVER));
+                : ChangedRows.ownRow(Bytes.wrap(tree.root().shared().array()), Versioned.NEVER));
     }
 }

@@ -7,6 +7,7 @@ import org.bellwether.machine.tree.BlockStore;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The blocks as one command sees and changes them. The changes count only after [#commit], so a command that fails leaves
@@ -17,6 +18,16 @@ public final class StagedBlocks implements BlockStore {
 
     /// Finding a row, and for a changed one its checksum and its way into the tables.
     private static final int ROW_STEPS = 30;
+    /// Finding a cached row, which a long walk does not keep.
+    private static final long PEEK_STEPS = 8;
+    /// Such rows may come from a slow disk instead, which only the clock shows.
+    private static final int PEEKS_PER_CHECK = 8;
+    /// A short walk keeps its blocks, and so is timed no earlier than any small command.
+    private static final int PEEKS_MIN = 32;
+    /// So do those that fit into no turn, because only its steps limit a slow read.
+    private static final int PEEKS_MAX = 32 * 1024;
+    /// A larger block must count as memory.
+    private static final int PEEKED_BYTES_MAX = 64 * 1024;
     /// The rest of a changed block's way, until the tables and their caches have it.
     private static final int COMMIT_STEPS = 200;
     /// Small commands of one entry often change the same few blocks, which are committed once.
@@ -34,6 +45,7 @@ public final class StagedBlocks implements BlockStore {
     private final List<BlockTable.Use> written = new ArrayList<>();
     private final List<Long> discarded = new ArrayList<>(0);
     private long nextId;
+    private long peeks;
     private long knownBytes;
     private long changedBytes;
     private int changedCount;
@@ -58,11 +70,24 @@ public final class StagedBlocks implements BlockStore {
     @Override
     public Block read(long id) {
         var block = used.of(id).block;
-        return block != null ? block : load(id);
+        return block != null ? block : keep(id, new Block(keyspace.block(id)));
     }
 
-    private Block load(long id) {
+    @Override
+    public Block peek(long id) {
+        var use = used.find(id);
+        if (use != null && use.block != null) return use.block;
         var block = new Block(keyspace.block(id));
+        peeks++;
+        if (peeks <= PEEKS_MIN || peeks > PEEKS_MAX || block.length() > PEEKED_BYTES_MAX
+                || keyspace.rulesVersion() < RulesVersion.V5)
+            return keep(id, block);
+        work.add(PEEK_STEPS * Math.ceilDiv(block.length(), Tree.BLOCK_BYTES_MAX));
+        if (peeks % PEEKS_PER_CHECK == 0) work.checkTime();
+        return block;
+    }
+
+    private Block keep(long id, Block block) {
         knownBytes += block.length();
         work.holdBlocks(block.length());
         if (knownBytes > KNOWN_BYTES_MAX) {
@@ -142,9 +167,9 @@ public final class StagedBlocks implements BlockStore {
             if (block == null) {
                 rows.putBlock(use.id, null);
             } else if (use.id >= firstNewId) {
-                rows.addBlock(use.id, block.array());
+                rows.addBlock(use.id, block.shared().array());
             } else {
-                rows.putBlock(use.id, block.array());
+                rows.putBlock(use.id, block.shared().array());
             }
         }
         Garbage.add(rows, discarded);

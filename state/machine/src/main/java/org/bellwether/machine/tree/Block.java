@@ -33,14 +33,33 @@ public final class Block {
     private final byte[] bytes;
     private final int count;
     private final int dataAt;
+    private final int length;
     /// Whether the array was made by this command, so that it can be changed in place.
     private boolean isNew;
+
+    /// A position among the elements below one child.
+    ///
+    /// @param size the number of those elements
+    record Place(int index, long position, long size) {}
 
     /// @param bytes begin with a block
     public Block(byte[] bytes) {
         this.bytes = bytes;
         this.count = (bytes[1] & 0xff) << 8 | bytes[2] & 0xff;
         this.dataAt = HEADER_BYTES + END_BYTES * count;
+        this.length = start(count);
+    }
+
+    /// Begins a new block, whose elements the caller writes.
+    private Block(byte[] bytes, int level, int count, int length) {
+        this.bytes = bytes;
+        this.count = count;
+        this.dataAt = HEADER_BYTES + END_BYTES * count;
+        this.length = length;
+        this.isNew = true;
+        bytes[0] = (byte) level;
+        bytes[1] = (byte) (count >> 8);
+        bytes[2] = (byte) count;
     }
 
     /// Returns the length of a row for this many bytes. Short rows are not padded.
@@ -72,13 +91,8 @@ public final class Block {
     }
 
     private static Block allocate(int level, int count, int dataBytes) {
-        var bytes = new byte[padded(HEADER_BYTES + END_BYTES * count + dataBytes)];
-        bytes[0] = (byte) level;
-        bytes[1] = (byte) (count >> 8);
-        bytes[2] = (byte) count;
-        var block = new Block(bytes);
-        block.isNew = true;
-        return block;
+        int length = HEADER_BYTES + END_BYTES * count + dataBytes;
+        return new Block(new byte[padded(length)], level, count, length);
     }
 
     // Reading.
@@ -88,9 +102,14 @@ public final class Block {
         return bytes;
     }
 
+    /// Returns this block, which later changes will copy, so that it can have a second owner.
+    public Block shared() {
+        isNew = false;
+        return this;
+    }
+
     /// Returns an array with this block and then these bytes. It is [#array] if that has them already.
     public byte[] arrayEndingWith(byte[] rest) {
-        int length = length();
         if (Arrays.equals(bytes, length, bytes.length, rest, 0, rest.length)) {
             isNew = false;
             return bytes;
@@ -101,7 +120,7 @@ public final class Block {
     }
 
     public int length() {
-        return start(count);
+        return length;
     }
 
     public int level() {
@@ -130,6 +149,32 @@ public final class Block {
         return size;
     }
 
+    /// Like [#sizeBefore(int)] for an inner block of a known size. It counts from the nearer end.
+    long sizeBefore(int index, long size) {
+        if (index <= count / 2) return sizeBefore(index);
+        long before = size;
+        for (int i = index; i < count; i++)
+            before -= childSize(i);
+        return before;
+    }
+
+    /// Finds a position in an inner block of a known size, from the nearer end. The position after
+    /// the last element belongs to the last child.
+    Place placeOf(long position, long size) {
+        int index = 0;
+        long before = 0;
+        if (position < size / 2) {
+            while (position - before >= childSize(index))
+                before += childSize(index++);
+        } else {
+            index = count - 1;
+            before = size - childSize(index);
+            while (before > position)
+                before -= childSize(--index);
+        }
+        return new Place(index, position - before, childSize(index));
+    }
+
     public long childId(int index) {
         return (long) LONGS.get(bytes, start(index + 1) - CHILD_BYTES);
     }
@@ -155,7 +200,10 @@ public final class Block {
     }
 
     boolean hasValue(int index, byte[] value) {
-        return Arrays.equals(bytes, valueAt(index), start(index + 1), value, 0, value.length);
+        int end = start(index + 1);
+        // The IDs in a list mostly differ in their last byte, which is the cheapest to find.
+        if (value.length > 0 && bytes[end - 1] != value[value.length - 1]) return false;
+        return Arrays.equals(bytes, valueAt(index), end, value, 0, value.length);
     }
 
     /// Returns the index of the key in a leaf, or the complement of the index that it would get.
@@ -169,7 +217,7 @@ public final class Block {
         return found >= 0 ? found : ~found - 1;
     }
 
-    private int search(int first, byte[] key) {
+    int search(int first, byte[] key) {
         int low = first;
         int high = count - 1;
         while (low <= high) {
@@ -186,16 +234,23 @@ public final class Block {
     }
 
     /// Most keys differ within their first bytes, where a plain loop is faster than the JDK's.
-    private int compareKey(int index, byte[] key) {
+    int compareKey(int index, byte[] key) {
         int start = start(index);
-        int length = bytes[start] & 0xff;
-        if (length > SHORT_KEY_BYTES_MAX)
+        int keyBytes = bytes[start] & 0xff;
+        if (keyBytes > SHORT_KEY_BYTES_MAX)
             return Arrays.compareUnsigned(bytes, keyAt(index), valueAt(index), key, 0, key.length);
-        for (int i = 0, common = Math.min(length, key.length); i < common; i++) {
+        int common = Math.min(keyBytes, key.length);
+        int i = 0;
+        for (; i + Long.BYTES <= common; i += Long.BYTES) {
+            long ours = (long) LONGS.get(bytes, start + 1 + i);
+            long theirs = (long) LONGS.get(key, i);
+            if (ours != theirs) return Long.compareUnsigned(ours, theirs);
+        }
+        for (; i < common; i++) {
             if (bytes[start + 1 + i] != key[i])
                 return Byte.compareUnsigned(bytes[start + 1 + i], key[i]);
         }
-        return length - key.length;
+        return keyBytes - key.length;
     }
 
     /// Returns the index of the first element that begins in the second half of the bytes.
@@ -229,16 +284,41 @@ public final class Block {
     // Making changed blocks.
 
     /// Returns a block in which these elements replace those from `from` to `to`, exclusive.
+    /// It may take over the array of a new leaf, of which only the [#length] then stays valid.
     Block splice(int from, int to, List<Element> elements) {
-        int dataBytes = length() - dataAt - (start(to) - start(from));
-        for (var element : elements)
-            dataBytes += bytesOf(element) - END_BYTES;
-        var block = allocate(level(), count - (to - from) + elements.size(), dataBytes);
-        block.copy(0, this, 0, from);
+        int added = elements.size() - (to - from);
+        int growth = start(from) - start(to);
+        for (int i = 0; i < elements.size(); i++)
+            growth += bytesOf(elements.get(i)) - END_BYTES;
+        int newLength = length + END_BYTES * added + growth;
+        boolean isInPlace = isNew && isLeaf() && padded(newLength) == bytes.length;
+        var block = new Block(isInPlace ? bytes : new byte[padded(newLength)], level(),
+                count + added, newLength);
+        moveOthers(from, to, block);
+        if (isInPlace) Arrays.fill(bytes, newLength, bytes.length, (byte) 0);
         for (int i = 0; i < elements.size(); i++)
             block.write(from + i, elements.get(i));
-        block.copy(from + elements.size(), this, to, count);
         return block;
+    }
+
+    /// Moves all elements but those from `from` to `to` to the two ends of a block, which may have
+    /// the same array. The offsets of the later ones and the data of the earlier ones are adjacent.
+    private void moveOthers(int from, int to, Block target) {
+        int middleAt = HEADER_BYTES + END_BYTES * to;
+        int middleBytes = start(from) - middleAt;
+        int middleShift = target.dataAt - dataAt;
+        int tailAt = start(to);
+        int tailShift = target.length - length;
+        var into = target.bytes;
+        if (into != bytes)
+            System.arraycopy(bytes, HEADER_BYTES, into, HEADER_BYTES, END_BYTES * from);
+        if (tailShift > 0)
+            System.arraycopy(bytes, tailAt, into, tailAt + tailShift, length - tailAt);
+        System.arraycopy(bytes, middleAt, into, middleAt + middleShift, middleBytes);
+        if (tailShift <= 0)
+            System.arraycopy(bytes, tailAt, into, tailAt + tailShift, length - tailAt);
+        for (int at = middleAt + middleShift; at < target.dataAt; at += END_BYTES)
+            INTS.set(into, at, (int) INTS.get(into, at) + tailShift - middleShift);
     }
 
     Block slice(int from, int to) {
@@ -264,13 +344,13 @@ public final class Block {
         return block;
     }
 
-    /// Returns a copy with another value for an element.
+    /// Returns a block with another value for an element, like [#splice].
     Block withValue(int index, Element element) {
         int at = valueAt(index);
         var value = element.value();
         if (value.length != start(index + 1) - at)
             return splice(index, index + 1, List.of(element));
-        var block = copied();
+        var block = isNew ? this : copied();
         System.arraycopy(value, 0, block.bytes, at, value.length);
         return block;
     }

@@ -4,6 +4,9 @@ package org.bellwether.machine.tree;
 public interface BlockStore {
     Block read(long id);
 
+    /// Like [#read], for a block that is needed only once, and so need not be cached.
+    Block peek(long id);
+
     /// Stores a new block, and returns its ID.
     long add(Block block);
 

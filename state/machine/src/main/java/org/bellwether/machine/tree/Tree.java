@@ -89,10 +89,12 @@ public final class Tree {
     /// Returns the number of smaller keys, which is the position that the key has or would get.
     public long rank(byte[] key) {
         long rank = 0;
+        long below = size;
         var block = root;
         while (!block.isLeaf()) {
             int index = block.childFor(key);
-            rank += block.sizeBefore(index);
+            rank += block.sizeBefore(index, below);
+            below = block.childSize(index);
             block = child(block, index);
         }
         work.add(SEARCH_STEPS);
@@ -108,6 +110,17 @@ public final class Tree {
     Block child(Block parent, int index) {
         work.add(SEARCH_STEPS);
         return store.read(parent.childId(index));
+    }
+
+    /// Like [#child], for a walk that comes back to the inner blocks, but not to a leaf.
+    Block passedChild(Block parent, int index) {
+        if (parent.level() > 1) return child(parent, index);
+        work.add(SEARCH_STEPS);
+        return peekChild(parent, index);
+    }
+
+    Block peekChild(Block parent, int index) {
+        return store.peek(parent.childId(index));
     }
 
     byte[] counted(byte[] copied) {
@@ -208,7 +221,7 @@ public final class Tree {
         Objects.checkIndex(position, size + 1);
         if (listener != null) listener.insert(position, value);
         setGrowth(position == 0, position == size);
-        setRoot(write(root, position, value, 1));
+        setRoot(write(root, position, size, value, 1));
         size++;
     }
 
@@ -217,23 +230,22 @@ public final class Tree {
         Objects.checkIndex(position, size);
         if (listener != null) listener.set(position, value);
         growth = Growth.INSIDE;
-        setRoot(write(root, position, value, 0));
+        setRoot(write(root, position, size, value, 0));
     }
 
+    /// @param below the size of the block
     /// @param added 1 to insert an element, 0 to replace a value
-    private Block write(Block block, long position, byte[] value, int added) {
+    private Block write(Block block, long position, long below, byte[] value, int added) {
         if (block.isLeaf()) {
             longestAdded = Math.max(longestAdded, value.length);
             int index = (int) position;
             var key = added == 0 ? block.key(index) : Element.NONE;
             return block.splice(index, index + 1 - added, List.of(new Element(key, value)));
         }
-        int index = 0;
-        long inChild = position;
-        while (index < block.count() - 1 && inChild >= block.childSize(index))
-            inChild -= block.childSize(index++);
-        var child = child(block, index);
-        return withChild(block, index, child, write(child, inChild, value, added), added);
+        var place = block.placeOf(position, below);
+        var child = child(block, place.index());
+        var changed = write(child, place.position(), place.size(), value, added);
+        return withChild(block, place.index(), child, changed, added);
     }
 
     /// Removes the elements from `from` to `to`, exclusive. It takes logarithmic time, however many they are.
@@ -245,26 +257,24 @@ public final class Tree {
         long left = to - from;
         while (left > 0) {
             long before = size;
-            setRoot(removeFirst(root, from, left));
+            setRoot(removeFirst(root, from, size, left));
             left -= before - size;
         }
     }
 
     /// Removes at least one and at most `count` elements from a position on, all from one block, and reduces [#size].
-    private Block removeFirst(Block block, long position, long count) {
+    private Block removeFirst(Block block, long position, long below, long count) {
         if (block.isLeaf()) {
             int end = (int) Math.min(block.count(), position + count);
             size -= end - position;
             return block.splice((int) position, end, List.of());
         }
-        int index = 0;
-        long inChild = position;
-        while (inChild >= block.childSize(index))
-            inChild -= block.childSize(index++);
+        var place = block.placeOf(position, below);
+        int index = place.index();
         long before = size;
-        if (inChild > 0 || count <= block.childSize(index)) {
+        if (place.position() > 0 || count <= place.size()) {
             var child = child(block, index);
-            var changed = removeFirst(child, inChild, count);
+            var changed = removeFirst(child, place.position(), place.size(), count);
             return withChild(block, index, child, changed, size - before);
         }
         int end = index;
@@ -295,7 +305,7 @@ public final class Tree {
     }
 
     private Block copy(Block block) {
-        if (block.isLeaf()) return block;
+        if (block.isLeaf()) return block.shared();
         var copy = block.slice(0, block.count());
         for (int i = 0; i < block.count(); i++)
             copy = copy.withChild(i, store.add(copy(child(block, i))), block.childSize(i));

@@ -54,11 +54,14 @@ public final class TreeCursor {
         if (position < leafAt || position >= leafAt + leaf.count()) {
             long inBlock = Objects.checkIndex(position, tree.size());
             var block = tree.root();
-            while (!block.isLeaf()) {
-                int index = 0;
-                while (inBlock >= block.childSize(index))
-                    inBlock -= block.childSize(index++);
-                block = tree.child(block, index);
+            for (long below = tree.size(); !block.isLeaf();) {
+                var place = block.placeOf(inBlock, below);
+                inBlock = place.position();
+                below = place.size();
+                // A change often follows in the first leaf.
+                block = leaf.count() == 0
+                        ? tree.child(block, place.index())
+                        : tree.passedChild(block, place.index());
             }
             leaf = block;
             leafAt = position - inBlock;

@@ -118,6 +118,10 @@ public final class TurnBudget {
         if (countsLaterWork) add(more);
     }
 
+    void checkTime() {
+        if (nextCheck != Long.MAX_VALUE) check();
+    }
+
     private void check() {
         long now = nanoClock.getAsLong();
         if (!isTiming) startNanos = now;

@@ -47,6 +47,11 @@ public final class Work {
         budget.addLater(more);
     }
 
+    /// Reads the clock of the turn, after work that may have taken much longer than its steps.
+    public void checkTime() {
+        budget.checkTime();
+    }
+
     public long steps() {
         return steps;
     }

@@ -2,8 +2,10 @@ package org.bellwether.machine.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +32,11 @@ class TreeTest {
         @Override
         public Block read(long id) {
             return requireNonNull(blocks.get(id));
+        }
+
+        @Override
+        public Block peek(long id) {
+            return read(id);
         }
 
         @Override
@@ -152,10 +159,36 @@ class TreeTest {
         var tree = tree(Block.EMPTY);
         tree.load(words.stream().map(each -> new Element(bytes(each), bytes(each))).toList());
         var copy = tree(tree.copy());
+        tree.put(bytes("1500"), bytes("else"));
         tree.removeRange(0, 1_000);
         assertEquals(words, all(copy, TreeCursor::key));
         assertEquals("1500", text(copy.get(bytes("1500"))));
         assertEquals(blocks.size(), blocksBelow(copy.root()));
+    }
+
+    @Test
+    void aCommandChangesItsOwnLeafInPlace_andGetsTheBytesOfSeparateCommands() {
+        var random = new Random(1);
+        var work = new Work(Long.MAX_VALUE);
+        var together = new Tree(Block.EMPTY, store, work, Tree.BLOCK_BYTES_MAX);
+        var stored = Block.EMPTY.array();
+        int copies = 0;
+        for (int i = 0; i < 2_000; i++) {
+            var alone = new Tree(new Block(stored), store, work, Tree.BLOCK_BYTES_MAX);
+            var before = together.root().array();
+            var key = bytes("k" + random.nextInt(80));
+            var value = bytes("v".repeat(random.nextInt(12)));
+            for (var tree : List.of(together, alone)) {
+                if (i % 3 == 0)
+                    tree.remove(key);
+                else
+                    tree.put(key, value);
+            }
+            stored = alone.root().array();
+            assertArrayEquals(stored, together.root().array());
+            if (together.root().array() != before) copies++;
+        }
+        assertTrue(copies < 300, copies + " copies");
     }
 
     @Test

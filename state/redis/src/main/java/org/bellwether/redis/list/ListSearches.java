@@ -2,9 +2,9 @@ package org.bellwether.redis.list;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.bellwether.machine.tree.Tree;
-import org.bellwether.machine.tree.TreeCursor;
-import org.bellwether.machine.tree.Work;
+import org.bellwether.machine.tree.ValueSearch;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
 
@@ -19,34 +19,25 @@ final class ListSearches {
 
     private ListSearches() {}
 
-    /// The matches of a value, one after the other.
-    private static final class Matches {
-        private final Work work;
-        private final ListEnd start;
-        private final TreeCursor cursor;
-        private final byte[] value;
-        private long comparisonsLeft = Long.MAX_VALUE;
-
-        Matches(Invocation call, Tree list, ListEnd start, byte[] value) {
-            this.work = call.work();
-            this.start = start;
-            this.cursor = start.cursor(list);
-            this.value = value;
-        }
-
-        /// Returns the position of the next match, or -1.
-        long next() {
-            while (cursor.isValid() && comparisonsLeft > 0) {
-                comparisonsLeft--;
-                long position = cursor.position();
-                boolean isMatch = cursor.hasValue(value);
-                start.advance(cursor);
-                if (isMatch) {
-                    work.add(1);
-                    return position;
-                }
-            }
-            return -1;
+    /// A search from one end of a list.
+    private record Search(ListEnd start, int valueAt, long comparisonsMax) {
+        /// Returns the positions of up to `wanted` matches, after the skipped ones.
+        List<Long> positions(Invocation call, Tree list, long skipped, long wanted) {
+            var positions = new ArrayList<Long>();
+            long[] seen = {0};
+            LongPredicate collect = position -> {
+                if (seen[0]++ < skipped) return true;
+                call.work().hold(1, 0);
+                positions.add(position);
+                return positions.size() < wanted;
+            };
+            var search = new ValueSearch(list, call.raw(valueAt), start == ListEnd.RIGHT,
+                    comparisonsMax);
+            if (call.isV5OrLater())
+                search.run(collect);
+            else
+                search.runWithCursor(collect);
+            return positions;
         }
     }
 
@@ -58,7 +49,8 @@ final class ListSearches {
             call.reply().integer(0);
             return;
         }
-        long pivot = new Matches(call, list, ListEnd.LEFT, call.raw(3)).next();
+        var found = new Search(ListEnd.LEFT, 3, Long.MAX_VALUE).positions(call, list, 0, 1);
+        long pivot = found.isEmpty() ? -1 : found.getFirst();
         if (pivot >= 0) {
             list.insert(isAfter ? pivot + 1 : pivot, call.raw(4));
             call.keys().announce(call.key(1), "linsert");
@@ -102,14 +94,7 @@ final class ListSearches {
     }
 
     private static long searchAndRemove(Invocation call, Tree list, ListEnd start, long wanted) {
-        var matches = new Matches(call, list, start, call.raw(3));
-        var positions = new ArrayList<Long>();
-        while (positions.size() < wanted) {
-            long position = matches.next();
-            if (position < 0) break;
-            call.work().hold(1, 0);
-            positions.add(position);
-        }
+        var positions = new Search(start, 3, Long.MAX_VALUE).positions(call, list, 0, wanted);
         remove(list, start == ListEnd.RIGHT ? positions : positions.reversed());
         return positions.size();
     }
@@ -149,28 +134,15 @@ final class ListSearches {
         var list = ListCommands.find(call, 1);
         List<Long> positions = List.of();
         if (list != null) {
-            var matches = new Matches(call, list, rank < 0 ? ListEnd.RIGHT : ListEnd.LEFT,
-                    call.raw(2));
-            if (comparisonsMax > 0) matches.comparisonsLeft = comparisonsMax;
-            positions = select(matches, rank < 0 ? -rank : rank, count);
+            var search = new Search(rank < 0 ? ListEnd.RIGHT : ListEnd.LEFT, 2,
+                    comparisonsMax == 0 ? Long.MAX_VALUE : comparisonsMax);
+            // As in Redis, the smallest rank overflows: it skips no match, and ignores the count.
+            boolean overflows = rank == Long.MIN_VALUE;
+            long wanted = count < 0 ? 1 : count == 0 || overflows ? Long.MAX_VALUE : count;
+            positions = search.positions(call, list, overflows ? 0 : Math.abs(rank) - 1, wanted);
         }
         if (count >= 0) call.reply().array(positions.size());
         positions.forEach(call.reply()::integer);
         if (count < 0 && positions.isEmpty()) call.reply().nullBulkString();
-    }
-
-    /// @param rank  of the first match to return. The smallest number skips none and ignores the
-    ///              count, as in Redis, where it overflows too
-    /// @param count 0 for all matches, and -1 for one
-    private static List<Long> select(Matches matches, long rank, long count) {
-        var positions = new ArrayList<Long>();
-        for (long seen = 1;; seen++) {
-            long position = matches.next();
-            if (position < 0) return positions;
-            if (seen < rank) continue;
-            matches.work.hold(1, 0);
-            positions.add(position);
-            if (count < 0 || (count > 0 && seen - rank + 1 >= count)) return positions;
-        }
     }
 }

@@ -89,11 +89,12 @@ public final class SetAlgebraCommands {
             Consumer<byte[]> action) {
         sets.sort(Comparator.comparingLong(StoredSet::size));
         if (sets.getFirst().size() == 0) return 0;
+        var lookups = sets.stream().map(StoredSet::ascendingLookup).toList();
         long count = 0;
         for (var at = sets.getFirst().at(0); at.isValid() && count < limit; at.next()) {
             var treeKey = at.key();
             int found = 1;
-            while (found < sets.size() && sets.get(found).hasTreeKey(treeKey))
+            while (found < sets.size() && lookups.get(found).test(treeKey))
                 found++;
             if (found < sets.size()) continue;
             action.accept(treeKey);
@@ -121,7 +122,8 @@ public final class SetAlgebraCommands {
                 call.work().releaseAfter(() -> other.treeKeys()
                         .forEach(treeKey -> remaining.remove(forTable(call, treeKey))));
             } else {
-                remaining.removeIf(treeKey -> other.hasTreeKey(treeKey.array()));
+                var lookup = other.ascendingLookup();
+                remaining.removeIf(treeKey -> lookup.test(treeKey.array()));
             }
         }
         return remaining.stream().map(Bytes::array).toList();

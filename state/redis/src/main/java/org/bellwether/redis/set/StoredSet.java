@@ -7,10 +7,12 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.number.Integers;
 import org.bellwether.machine.scope.StoredCollection;
+import org.bellwether.machine.tree.AscendingLookup;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.machine.tree.Work;
@@ -155,7 +157,14 @@ public final class StoredSet {
         };
     }
 
-    boolean hasTreeKey(byte[] treeKey) {
+    /// Returns a test like [#hasTreeKey], for tree keys in their order.
+    Predicate<byte[]> ascendingLookup() {
+        return collection == null || !call.isV5OrLater()
+                ? this::hasTreeKey
+                : new AscendingLookup(collection.tree())::contains;
+    }
+
+    private boolean hasTreeKey(byte[] treeKey) {
         return collection != null && collection.tree().get(treeKey) != null;
     }
 
