@@ -108,7 +108,9 @@ public final class Addition {
                 ? StoredSortedSet.find(call, key)
                 : StoredSortedSet.findOrCreate(call, key);
         double score = Double.NaN;
-        if (set != null) {
+        if (set != null && set.tryFill(elements)) {
+            added = elements.size();
+        } else if (set != null) {
             for (var element : elements)
                 score = add(set, element);
         }

@@ -16,6 +16,7 @@ import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.collection.ElementScan;
 import org.bellwether.redis.collection.HashOrder;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The sorted set of one key, as one command sees and changes it.
@@ -44,6 +45,9 @@ public final class StoredSortedSet {
     /// The keys and objects of one member in a new tree.
     private static final int LOAD_STEPS = 10;
     private static final int LOAD_OBJECTS = 6;
+    /// Filling holds all members twice, which must stay far below a command's memory limit.
+    private static final int FILLED_BYTES_MAX = 2 << 20;
+    private static final int FILLED_OVERHEAD_BYTES = 84;
     /// A command removes the entries of a range of up to this many members itself, until it has used this many steps.
     private static final int REMOVED_MEMBERS_MAX = 2_000;
     private static final int REMOVING_STEPS_MAX = 300_000;
@@ -216,6 +220,24 @@ public final class StoredSortedSet {
     }
 
     // Changing.
+
+    /// Gives an empty set many members at once, which costs each node a fraction of adding each.
+    ///
+    /// @return false if the caller must add them one by one
+    boolean tryFill(List<ScoredMember> elements) {
+        if (tree.size() > 0 || elements.size() <= COMPACT_MEMBERS_MAX
+                || scope.rulesVersion() < RulesVersion.V5)
+            return false;
+        long bytes = 0;
+        for (var each : elements) {
+            bytes += FILLED_OVERHEAD_BYTES + each.member().length;
+            // Whether -0 keeps its sign depends on the members before it.
+            if (bytes > FILLED_BYTES_MAX || Double.compare(each.score(), -0.0) == 0) return false;
+        }
+        if (!load(elements)) return false;
+        collection.setLarge(true);
+        return true;
+    }
 
     /// @param element its member is not in the set
     void add(ScoredMember element) {
