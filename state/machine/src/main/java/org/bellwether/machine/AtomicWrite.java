@@ -38,6 +38,7 @@ import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
+import org.bellwether.request.RequestPart;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -256,7 +257,9 @@ final class AtomicWrite implements Draft {
             hasGrown |= mayGrow(command);
         }
         entry.onStep(command);
-        work.addBytes(keyspace.touchedBytes() - touched);
+        // A call counts the bytes of its rows itself.
+        if (RequestPart.of(command).call() == null)
+            work.addBytes(keyspace.touchedBytes() - touched);
         return outcome;
     }
 

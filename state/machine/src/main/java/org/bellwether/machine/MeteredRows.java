@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.storage.CommitMetadata;
@@ -18,7 +19,9 @@ record MeteredRows(RowReader rows, Work work) implements RowReader {
     public @Nullable Versioned get(Bytes key) {
         var row = rows.get(key);
         work.add(ROW_STEPS);
-        if (row != null) work.addBytes(row.value().length());
+        // A command counts the bytes of its blocks itself.
+        if (row != null && row.value().length() > Tree.BLOCK_BYTES_MAX)
+            work.addBytes(row.value().length());
         return row;
     }
 

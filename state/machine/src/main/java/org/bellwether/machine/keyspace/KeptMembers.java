@@ -21,7 +21,7 @@ public final class KeptMembers {
     private static final int POP_MEMBERS_MAX = 16 * 1024;
     private static final int DIGEST_BYTES = 16;
     /// The digest of a short member, and its place in the index.
-    private static final int MEMBER_STEPS = 100;
+    private static final int MEMBER_STEPS = 30;
 
     private final HiddenTree index;
     private final long serial;

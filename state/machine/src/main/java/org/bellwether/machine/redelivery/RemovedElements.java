@@ -16,7 +16,7 @@ import org.bellwether.machine.tree.Work;
 
 /// Copies of the elements that one write removes from queues, up to [Limits#KEPT_POP_BYTES_MAX].
 final class RemovedElements {
-    private static final int ELEMENT_STEPS = 50;
+    private static final int ELEMENT_STEPS = 10;
 
     private final RunningWrite execution;
     private final Work work;
