@@ -41,6 +41,40 @@ class SlowDiskDetectorTest {
     }
 
     @Test
+    void pausesAmongManyFastReadsEndASlowPeriod() {
+        after(0, 11);
+        assertTrue(after(0, 11));
+        for (int pause = 0; pause < 20; pause++) {
+            readFast(1_000);
+            after(40, 20);
+            // Another thread has met the same pause.
+            slowness.record(20 * MILLI, now + 1);
+        }
+        assertFalse(slowness.isSlow(now));
+    }
+
+    @Test
+    void longWaitsCountAmongManyFastReads() {
+        after(0, 100);
+        readFast(1_000);
+        assertTrue(after(40, 100));
+    }
+
+    @Test
+    void overlappingSlowReadsExtendASlowPeriod() {
+        for (int i = 0; i < 1_000; i++) {
+            now += 3 * MILLI;
+            slowness.record(12 * MILLI, now);
+        }
+        assertTrue(slowness.isSlow(now));
+    }
+
+    private void readFast(int rows) {
+        for (int i = 0; i < rows; i++)
+            after(0, 0);
+    }
+
+    @Test
     void zeroThresholdMeansAlwaysSlow() {
         assertTrue(new SlowDiskDetector(Duration.ZERO).isSlow(now));
     }
