@@ -33,7 +33,7 @@ final class Tuning implements AutoCloseable {
     /// The cache does not keep a block that is larger than a shard, and a value may have some megabytes.
     private static final long CACHE_SHARD_BYTES_MIN = 32 << 20;
     /// This part of the cache keeps indexes and filters although more data was read since: each read needs them.
-    private static final double CACHED_INDEXES_SHARE = 0.5;
+    private static final double CACHED_INDEXES_SHARE = 0.85;
     /// A larger block holds several long keys. Neighbouring keys often begin alike, and only the first of
     /// [#KEYS_PER_RESTART] in a block is stored as a whole.
     private static final int BLOCK_BYTES = 8 << 10;
