@@ -1,6 +1,7 @@
 package org.bellwether.bench.run;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -8,6 +9,7 @@ import java.util.stream.IntStream;
 final class SizeBench {
     private static final int MILLION = 1_000_000;
     private static final String SMALL_LIMIT = "512m";
+    private static final Duration COUNT_MAX = Duration.ofMinutes(10);
 
     private SizeBench() {}
 
@@ -33,10 +35,20 @@ final class SizeBench {
         var ratios = new ResultTable("`--memory-limit`", "`SET`", "`GET`");
         ratios.add(compare(options, few, many, BellNodes.MEMORY_LIMIT, control, nodes));
         page.put("restart", ResultTable.tenths(nodes.restart(2).toMillis() / 1e3));
-        ratios.add(
-                compare(options, few, nodes.restartAll(SMALL_LIMIT), SMALL_LIMIT, control, nodes));
+        var small = nodes.restartAll(SMALL_LIMIT);
+        awaitCountedKeys(small);
+        ratios.add(compare(options, few, small, SMALL_LIMIT, control, nodes));
         page.put("keys", ResultTable.whole(options.keys()));
         page.put("size", ratios);
+    }
+
+    /// After its start, a node reads all keys once, which would outlast the warm-up.
+    private static void awaitCountedKeys(ServerGroup servers) {
+        for (int node = 0; node < servers.processes().size(); node++) {
+            int port = servers.port() + node;
+            Polling.await("the count of the keys", COUNT_MAX, () -> RedisLine
+                    .answers(port, "INFO", "memory").matches("(?s).*used_memory:[1-9].*"));
+        }
     }
 
     /// Returns a row with the throughput for many keys, as a multiple of that for few.
