@@ -327,7 +327,7 @@ final class PipelinedConnection implements RequestOrder.Host {
         }
 
         @Override
-        public boolean returnsValues() {
+        public boolean prefersSequence() {
             return kind == Kind.EXCLUSIVE;
         }
 

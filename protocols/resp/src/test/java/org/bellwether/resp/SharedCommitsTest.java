@@ -257,28 +257,29 @@ class SharedCommitsTest {
 
     /// Each needs memory for its largest possible reply before it starts.
     @Test
-    void theTransactionsOfFiftyClientsReachTheLeaderAtOnce() throws IOException {
-        var push = "MULTI; SADD queues jobs; LPUSH jobs job; LLEN jobs; EXEC";
+    void theReadingTransactionsOfSixtyClientsReachTheLeaderAtOnce() throws IOException {
+        var transaction = "MULTI; INCR n; MGET a b c d e; EXEC";
         var forwarded = new AtomicInteger();
         leader.transport.dropsReceived = each -> {
             if (each instanceof PeerMessage.Forward it) forwarded.addAndGet(it.commands().size());
             return each instanceof PeerMessage.Consensus;
         };
         var clients = new ArrayList<RespClient>();
-        for (int i = 0; i < 50; i++)
+        for (int i = 0; i < 60; i++)
             clients.add(ports.connect(replica));
         for (var client : clients)
-            client.lines(push);
+            client.lines(transaction);
         await("all transactions", () -> forwarded.get() >= clients.size());
         holdCommits(false);
         for (var client : clients)
-            assertInstanceOf(List.class, client.read(5).getLast());
+            assertInstanceOf(List.class, client.read(4).getLast());
     }
 
     @Test
     void aWriteThatItsSequenceDeclinesRunsAlthoughItsClientHasLeft() throws IOException {
         admin.say("RPUSH list " + BIG.repeat(10));
         var client = ports.connect(leader);
+        client.sayAll("SET big " + BIG + "; GETDEL big");
         var id = client.say("CLIENT ID");
         holdCommits(true);
         client.lines("MULTI; LINDEX list 0; SET done yes; EXEC");

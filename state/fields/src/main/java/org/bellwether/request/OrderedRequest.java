@@ -27,9 +27,9 @@ public interface OrderedRequest extends Consumer<Outcome> {
         return kind() == Kind.READ;
     }
 
-    /// Whether it is a write that returns stored values. It travels in a sequence even without
-    /// other requests, which limits the memory for its reply and keeps the values out of the log.
-    default boolean returnsValues() {
+    /// Whether it is a write that travels in a sequence even without other requests. That limits
+    /// the memory for its reply, and keeps returned values out of the log. Once true, it stays so.
+    default boolean prefersSequence() {
         return false;
     }
 

@@ -226,10 +226,10 @@ public class RequestOrder {
     }
 
     /// Returns 0 unless a sequence takes more requests than could run together without one, or
-    /// the first [returns values][OrderedRequest#returnsValues].
+    /// the first [prefers one][OrderedRequest#prefersSequence].
     private int lengthOfFirstSequence() {
         if (returned > 0) return 0;
-        if (waiting.getFirst().returnsValues()) return countFitting();
+        if (waiting.getFirst().prefersSequence()) return countFitting();
         if (waiting.size() == 1 || waiting.getFirst().isLocal()) return 0;
         int together = countJoining();
         int count = together == waiting.size() ? 0 : countFitting();
@@ -297,7 +297,7 @@ public class RequestOrder {
         if (!isCancelled) return;
         // A client may send a write and leave, also one that is too slow for its sequence.
         if (returned > 0 && failure == null && !waiting.isEmpty()
-                && waiting.getFirst().returnsValues())
+                && waiting.getFirst().prefersSequence())
             startFirst();
         advance();
     }

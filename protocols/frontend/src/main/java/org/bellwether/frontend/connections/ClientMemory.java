@@ -277,6 +277,11 @@ public final class ClientMemory {
         return all.expectedBytes + more <= Math.min(bytesMax, all.bytesMax) / 2;
     }
 
+    /// Whether the running writes have used half of what they [may expect][#mayExpect].
+    public boolean expectsMuch() {
+        return !mayExpect(all.expectedBytes);
+    }
+
     /// Counts the values that a write can return, from its start until its result has arrived.
     void expect(long more) {
         all.expectedBytes += more;

@@ -27,6 +27,7 @@ final class ConnectionStore implements RequestOrder.Host {
             "there is no leader, and an earlier request of this connection has waited for one");
     /// For this time without a reply, a client that closed its side at once counts as present.
     private static final long HALF_CLOSED_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+    private static final int COSTLY_VALUE_BYTES = 4 * 1024;
 
     private final RespPortState server;
     private final RespConnection connection;
@@ -42,6 +43,8 @@ final class ConnectionStore implements RequestOrder.Host {
     /// The latest request that may take a job, until its reply is written.
     private @Nullable RespRequest lastPop;
     private boolean isWorker;
+    /// The size of the last values that a write has returned.
+    private long returnedBytes;
     private long arrivedRequests;
     /// The requests up to this number had arrived before a linearizable read began, and the
     /// connection has only read this node's tables since.
@@ -77,7 +80,15 @@ final class ConnectionStore implements RequestOrder.Host {
 
     void onReplied(StoreStep step) {
         window.onReplied(step.windowKeys(), step.request.resultBytes);
+        if (step instanceof WriteStep && step.kind() == OrderedRequest.Kind.EXCLUSIVE)
+            returnedBytes = step.request.resultBytes;
         order.onReplied();
+    }
+
+    /// Whether the values that a write returns would cost more, in the log or in reserved memory,
+    /// than the CPU time of a sequence for that write alone.
+    boolean areValuesCostly() {
+        return returnedBytes >= COSTLY_VALUE_BYTES || server.memory().expectsMuch();
     }
 
     /// See [RequestOrder#withdrawAll].

@@ -13,6 +13,7 @@ final class WriteStep extends StoreStep {
     private final Kind kind;
     /// Null once the store has it, which may keep a smaller form.
     private @Nullable Command command;
+    private boolean prefersSequence;
 
     WriteStep(RespRequest request, Command command, Duration timeout) {
         super(request);
@@ -30,8 +31,9 @@ final class WriteStep extends StoreStep {
     }
 
     @Override
-    public boolean returnsValues() {
-        return kind == Kind.EXCLUSIVE;
+    public boolean prefersSequence() {
+        prefersSequence |= kind == Kind.EXCLUSIVE && connection().store().areValuesCostly();
+        return prefersSequence;
     }
 
     @Override
