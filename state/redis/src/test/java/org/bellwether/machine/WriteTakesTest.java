@@ -135,7 +135,7 @@ class WriteTakesTest {
 
     @Test
     void theConfirmationOfManyMembersLeavesTheLoop() {
-        machine.play("ZADD q " + CallingMachine.numbered("# j#", 0, 2_000) + "; ZPOPMIN q 2000");
+        machine.play("ZADD q " + CallingMachine.numbered("# j#", 0, 4_000) + "; ZPOPMIN q 4000");
         var entry = machine.leader.open(1_700_000_000_000L, new DirectHost(
                 new Layers(machine.leader.machine, machine.leader.tables),
                 new TurnBudget(100_000, () -> 0, Long.MAX_VALUE)));

@@ -1,7 +1,7 @@
 package org.bellwether.machine.tree;
 
 /// Looks up keys in ascending order in a [Tree] that does not change meanwhile. It descends from
-/// the root only for a key beyond its leaf, so two trees of similar size are compared as in a merge.
+/// the root only for a key beyond its leaf, so trees of similar size are compared as in a merge.
 public final class AscendingLookup {
     private final Tree tree;
     private Block leaf = Block.EMPTY;
