@@ -13,6 +13,7 @@ import java.util.Map;
 ///
 /// Warming up thousands of cases would take an hour. But cold code and a busy machine only add
 /// time, so each system's best time counts, and only the cases that still look slow run again.
+/// A ratio within the aim may therefore be that of cold code.
 final class CommandSweep {
     private static final int RATIO_MAX = 5;
     /// Lower than the aim, because a disturbed run of Redis makes a case look better than it is.
@@ -39,11 +40,12 @@ final class CommandSweep {
     /// Puts the slowest commands on the page, each with its worst case.
     static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
         var sweep = run(SweepCase.all(), options, launcher);
-        System.out.println(table(sweep.worstFirst(), sweep.above(RATIO_MAX).size()));
+        var slow = sweep.worstFirst().subList(0, sweep.above(RATIO_MAX).size());
+        System.out.println(table(slow, slow.size()));
         sweep.requireNoFailure();
         var commands = new HashSet<String>();
         var rows = new ArrayList<Map.Entry<SweepCase, SweepTimes>>();
-        for (var row : sweep.worstFirst()) {
+        for (var row : slow) {
             if (commands.add(row.getKey().timed().split(" ", 2)[0])) rows.add(row);
         }
         page.put("sweep", table(rows, ROWS) + "\n\n" + sweep.summary());
