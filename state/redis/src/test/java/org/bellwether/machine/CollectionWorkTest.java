@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Read;
 import org.bellwether.fields.PopId;
@@ -103,9 +102,12 @@ class CollectionWorkTest {
     }
 
     @Test
-    void aKeptPopOfManyMembersStaysWithinHalfATurn() {
+    void aKeptPopOfManyMembersLeavesTheirBlocksToTheSweep() {
         node.play("ZADD q " + numbered("# m#", 0, SIZE));
-        assertStepsBelow(Limits.TURN_CALL_STEPS / 2, "ZPOPMIN q 1000");
+        assertStepsBelow(60_000, "ZPOPMIN q 1000");
+        node.play("ZPOPMIN q 1000; ZREM q m7; RETURN");
+        assertEquals(":" + (SIZE - 1), node.read(0, "ZCARD q"));
+        assertEquals("6 8", node.read(0, "ZMSCORE q m6 m7 m8"));
     }
 
     @Test

@@ -51,6 +51,9 @@ public final class StoredSortedSet {
     /// A command removes the entries of a range of up to this many members itself, until it has used this many steps.
     private static final int REMOVED_MEMBERS_MAX = 2_000;
     private static final int REMOVING_STEPS_MAX = 300_000;
+    /// It also leaves a shorter range to the sweep, from this length and this fraction of the set.
+    private static final int SWEPT_MEMBERS_MIN = 500;
+    private static final int SWEPT_SHARE = 256;
 
     // The numbers of the collection.
     private static final int STALE_COUNT = 0;
@@ -282,12 +285,25 @@ public final class StoredSortedSet {
         long first = firstByScore() + range.from();
         long stepsEnd = work.steps() + REMOVING_STEPS_MAX;
         long removed = 0;
+        long removedMax = isLeftToSweep(range) ? 0 : count;
         // Each removal from the first half moves the next member of the range to `first`.
-        for (; removed < count && count <= REMOVED_MEMBERS_MAX
-                && work.steps() < stepsEnd; removed++)
+        for (; removed < removedMax && work.steps() < stepsEnd; removed++)
             removeKey(memberKey(elementAt(tree.at(first)).member()));
         if (removed < count) addStale(first, count - removed);
         tree.removeRange(first - removed, first - removed + count);
+    }
+
+    /// Each member of a range is in another block. A sweep rewrites a block once for several
+    /// removals, but reads the whole set, and looks up each member with a score of the range.
+    private boolean isLeftToSweep(RankRange range) {
+        long count = range.count();
+        if (count > REMOVED_MEMBERS_MAX) return true;
+        if (count < SWEPT_MEMBERS_MIN || count < size() / SWEPT_SHARE
+                || scope.rulesVersion() < RulesVersion.V5)
+            return false;
+        long withTheseScores = countBelow(at(range.to() - 1).score(), true)
+                - countBelow(at(range.from()).score(), false);
+        return withTheseScores <= 2 * count;
     }
 
     /// Stale entries must not keep the key alive.
