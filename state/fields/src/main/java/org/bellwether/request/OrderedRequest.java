@@ -33,6 +33,9 @@ public interface OrderedRequest extends Consumer<Outcome> {
         return false;
     }
 
+    /// Whether it waits for data if it starts by itself. It then outlasts a missing quorum too.
+    default boolean blocks() { return false; }
+
     /// Whether it needs no other node if it starts by itself, and so works without a quorum.
     boolean isLocal();
 

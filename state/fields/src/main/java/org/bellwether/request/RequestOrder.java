@@ -86,6 +86,8 @@ public class RequestOrder {
     public interface SequenceCaller extends Consumer<Outcome> {
         /// See [PatientCaller#onExecuted].
         void onExecuted(int step, long nanos);
+
+        boolean hasBlockingWrite();
     }
 
     public RequestOrder(Host host) {
@@ -311,10 +313,20 @@ public class RequestOrder {
             if (!wasSkipped) adaptLimits(performed, done, done == sequence.requests.size());
             return done;
         }
-        if (isOfCluster(outcome)) return sequence.fail(outcome);
+        if (isOfCluster(outcome)) return fail(sequence, outcome);
         // No step has run. A refusal, as for a full disk, may not apply to each write.
         returned = sequence.requests.size();
         return 0;
+    }
+
+    private int fail(SentSequence sequence, Outcome outcome) {
+        int done = sequence.fail(outcome);
+        if (done < sequence.requests.size() && failure == null) {
+            returned = 1;
+            // The leader may drop all further writes with the old ID.
+            pipelineId = PatientCaller.NO_PIPELINE;
+        }
+        return done;
     }
 
     private void putBack(List<OrderedRequest> requests) {

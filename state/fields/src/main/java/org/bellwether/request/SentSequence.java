@@ -42,6 +42,13 @@ final class SentSequence implements RequestOrder.SequenceCaller {
     }
 
     @Override
+    public boolean hasBlockingWrite() {
+        for (var owner : owners)
+            if (owner.blocks() && !owner.onlyReads()) return true;
+        return false;
+    }
+
+    @Override
     public void onExecuted(int step, long nanos) {
         if (step < owners.size()) owners.get(step).addExecutionTime(nanos);
     }
@@ -74,10 +81,14 @@ final class SentSequence implements RequestOrder.SequenceCaller {
         return requests.size();
     }
 
-    /// Like [#answer], after a failure of the cluster.
+    /// Like [#answer], after a failure of the cluster. If nothing can have changed, it stops before
+    /// a blocking request.
     int fail(Outcome failure) {
         var ofReads = failure instanceof Outcome.Unknown ? READ_LOST : failure;
-        return answer(
-                steps.stream().map(step -> step instanceof Read ? ofReads : failure).toList());
+        boolean isUnchanged = failure.isSafeToRetry()
+                || steps.stream().allMatch(Read.class::isInstance);
+        long failed = owners.stream().takeWhile(owner -> !isUnchanged || !owner.blocks()).count();
+        return answer(steps.stream().limit(failed)
+                .map(step -> step instanceof Read ? ofReads : failure).toList());
     }
 }

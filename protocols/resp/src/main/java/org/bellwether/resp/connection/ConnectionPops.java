@@ -78,7 +78,7 @@ final class ConnectionPops {
 
     /// Whether a blocking pop is running whose elements return if the connection closes.
     boolean hasBlockingPop() {
-        return running.keySet().stream().anyMatch(RespRequest::blocks);
+        return running.keySet().stream().anyMatch(RespRequest::mayBlock);
     }
 
     void onRequest(RespRequest request) {

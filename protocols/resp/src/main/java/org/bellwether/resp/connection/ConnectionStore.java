@@ -27,6 +27,8 @@ final class ConnectionStore implements RequestOrder.Host {
             "there is no leader, and an earlier request of this connection has waited for one");
     /// For this time without a reply, a client that closed its side at once counts as present.
     private static final long HALF_CLOSED_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+    /// An unknown outcome would lose the element, so a pop waits as long as one that runs alone.
+    private static final Duration BLOCKING_POP_TIMEOUT = Duration.ofMinutes(1);
     private static final int COSTLY_VALUE_BYTES = 4 * 1024;
 
     private final RespPortState server;
@@ -138,10 +140,11 @@ final class ConnectionStore implements RequestOrder.Host {
 
     @Override
     public void send(Sequence sequence, RequestOrder.SequenceCaller done) {
-        write(sequence, RespRequest.TIMEOUT, new PatientCaller() {
+        var timeout = done.hasBlockingWrite() ? BLOCKING_POP_TIMEOUT : RespRequest.TIMEOUT;
+        write(sequence, timeout, new PatientCaller() {
             @Override
             public long patienceNanos() {
-                return RespRequest.TIMEOUT.toNanos();
+                return timeout.toNanos();
             }
 
             @Override
@@ -238,7 +241,7 @@ final class ConnectionStore implements RequestOrder.Host {
 
     boolean isPop(RespRequest request) {
         return request.queueRole().isPop() || connection.pops().isPoppingScript(request)
-                || request.isPoppingExec();
+                || request.isPoppingExec() || (request.mayBlock() && request.mayWrite());
     }
 
     /// If the client has left, the first reply resets its connection, which drops the commands that

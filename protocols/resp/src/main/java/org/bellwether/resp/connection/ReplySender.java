@@ -94,7 +94,7 @@ final class ReplySender {
         if (connection.hidesErrorOf(first)) {
             isSilent = true;
             hasDroppedRequest = true;
-            if (!first.blocks()) connection.onRequestDropped();
+            if (!first.mayBlock()) connection.onRequestDropped();
             connection.endSilently();
         }
         isSilent |= connection.pops().withholds(first, isSilent);

@@ -63,7 +63,7 @@ final class RequestDispatcher {
             answer(request, (_, _, reply) -> multi.queue(request, reply));
             return;
         }
-        if (request.blocks() || request.isTried()) {
+        if (request.mayBlock()) {
             start(request, (Action.Task) session.connection().blocking()::start);
             return;
         }

@@ -417,7 +417,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Whether the client must see a closed connection in place of this request's error.
     boolean hidesErrorOf(RespRequest request) {
-        return (isRetiring || celery.isCelery() || request.blocks() && blocking.isRetired())
+        return (isRetiring || celery.isCelery() || request.mayBlock() && blocking.isRetired())
                 && request.isInterrupted();
     }
 

@@ -513,6 +513,9 @@ public final class RespRequest implements Consumer<Outcome> {
         return blocks && !isTried;
     }
 
+    /// Whether it [#blocks], or [is tried][#isTried].
+    boolean mayBlock() { return blocks; }
+
     /// Whether this blocking command runs as a [BlockingStep], and so does not [block][#blocks].
     boolean isTried() {
         return isTried;
