@@ -161,8 +161,8 @@ class SharedCommitsTest {
         for (var node : ports.leaderAndReplica()) {
             older.line("BLPOP jobs 0");
             awaitReply("INFO clients", "blocked_clients:1");
-            assertEquals(List.of(2L, List.of("jobs", "b"), 0L),
-                    ports.connect(node).sayAll("RPUSH jobs a b; BLPOP jobs 0; LLEN jobs"));
+            assertEquals(List.of(1L, "null array"),
+                    ports.connect(node).sayAll("RPUSH jobs a; BLPOP jobs 0.1"));
             assertEquals(List.of("jobs", "a"), older.read());
         }
     }
