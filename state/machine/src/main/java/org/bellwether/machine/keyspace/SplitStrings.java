@@ -21,6 +21,11 @@ public final class SplitStrings {
 
     private SplitStrings() {}
 
+    /// Whether these rules have split strings, and the mutations that patch pieces.
+    public static boolean existUnder(int rulesVersion) {
+        return rulesVersion >= RulesVersion.V8;
+    }
+
     public static boolean isIn(@Nullable Versioned row) {
         if (row == null || !CollectionRow.isIn(row)) return false;
         var collection = CollectionRow.decode(row.value());
@@ -39,7 +44,7 @@ public final class SplitStrings {
     /// Returns the value of a row that is written again. For a long string, it adds the blocks.
     public static RowValue rewritten(ChangedKeyspace keyspace, Versioned row) {
         if (row.value().length() <= REWRITTEN_BYTES_MAX || CollectionRow.isIn(row)
-                || keyspace.rulesVersion() < RulesVersion.V8)
+                || !existUnder(keyspace.rulesVersion()))
             return RowValue.of(row);
         var blocks = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
         var tree = blocks.tree(Block.EMPTY);

@@ -7,7 +7,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.SplitStrings;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The string of one key, as one command sees and changes it. It is one row, or a tree of
@@ -69,12 +68,13 @@ public final class StringValue {
     /// Whether a change of a part leaves a string of this length in one row.
     public static boolean staysRow(long length, Limits limits, int rulesVersion) {
         return length <= limits.valueBytesMax()
-                && (length <= StringPieces.PIECE_BYTES || rulesVersion < RulesVersion.V8);
+                && (length <= StringPieces.PIECE_BYTES || !SplitStrings.existUnder(rulesVersion));
     }
 
     /// Splits a long string before its key moves, so that the log does not get its bytes.
     public static void prepareMove(CommandScope scope, Bytes key) {
-        if (scope.rulesVersion() < RulesVersion.V8 || scope.keys().type(key) != ValueType.STRING)
+        if (!SplitStrings.existUnder(scope.rulesVersion())
+                || scope.keys().type(key) != ValueType.STRING)
             return;
         var value = findOrCreate(scope, key);
         if (value.length() > SplitStrings.REWRITTEN_BYTES_MAX) value.markChanged();
@@ -148,7 +148,7 @@ public final class StringValue {
 
     private boolean isPatchedAt(long length) {
         int version = scope.rulesVersion();
-        return version >= RulesVersion.V8
+        return SplitStrings.existUnder(version)
                 && (pieces != null || !staysRow(length, scope.limits(), version));
     }
 
