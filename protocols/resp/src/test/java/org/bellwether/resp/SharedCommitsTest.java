@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
@@ -205,6 +207,18 @@ class SharedCommitsTest {
                 () -> assertEquals(List.of(List.of("jobs", "a"), List.of("jobs", "b")),
                         worker.read(3).subList(1, 3)),
                 () -> assertInstanceOf(List.class, reader.read()));
+    }
+
+    @Test
+    void anMgetJoinsFewSplitStringsOnTheLoop() throws IOException {
+        admin.say("SETRANGE k 499999 x");
+        var value = admin.say("GET k");
+        Supplier<Long> lookedUp = () -> CompletableFuture
+                .supplyAsync(leader.machine::lookedUpBytes, ports.loop()).join();
+        long before = lookedUp.get();
+        assertReplies(Collections.nCopies(20, value),
+                (List<?>) admin.say("MGET" + " k".repeat(20)));
+        assertTrue(lookedUp.get() - before < 5_000_000);
     }
 
     @Test

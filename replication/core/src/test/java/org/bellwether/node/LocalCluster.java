@@ -105,6 +105,7 @@ public final class LocalCluster implements AutoCloseable {
         public final FaultyStorage storage;
         public final FaultyTransport transport;
         public final Node node;
+        public final Machine machine;
         public final StoreFutures store;
         public final CompletableFuture<Throwable> halted = new CompletableFuture<>();
 
@@ -126,6 +127,8 @@ public final class LocalCluster implements AutoCloseable {
                     initialCommitFault);
             this.transport = new FaultyTransport(network.transport(self.id(), loop));
             var random = new SplittableRandom();
+            this.machine = new Machine(storage, calls, LegacyRules.ALL, machineVersion,
+                    Limits.DEFAULT);
             this.node = new Node(
                     new NodeParts(
                             new NodeSettings(identity, joinRecord, config, maintenance,
@@ -134,8 +137,7 @@ public final class LocalCluster implements AutoCloseable {
                                     LocalCluster.this::wallMillis, LocalCluster.this::newId),
                             new SegmentedLog(disk, LOG_CONFIG, identity),
                             new LocalState(
-                                    new Machine(storage, calls, LegacyRules.ALL, machineVersion,
-                                            Limits.DEFAULT),
+                                    machine,
                                     storage),
                             transport, halted::complete,
                             (view, head) -> wrongTablesArchive.keep(view, head),

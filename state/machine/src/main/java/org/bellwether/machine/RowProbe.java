@@ -32,12 +32,15 @@ final class RowProbe implements Keyspace {
     /// Enough to find some elements. A command that reads many blocks waits for the disk.
     private static final int STEPS_MAX = 5_000;
 
+    /// Those of the strings that one turn of the loop may join.
+    private static final int PIECES_MAX = 256;
     private static final Refusal NOT_IN_MEMORY = new Refusal.Conflict("a row is not in memory");
 
     private final Keyspace applied;
     private final RowStorage storage;
     private final CallRunner calls;
     private final List<Bytes> missing = new ArrayList<>(0);
+    private int pieces;
 
     RowProbe(Keyspace applied, RowStorage storage, CallRunner calls) {
         this.applied = applied;
@@ -66,7 +69,8 @@ final class RowProbe implements Keyspace {
     private void addPieces(@Nullable Versioned row) {
         if (row == null || !SplitStrings.isIn(row)) return;
         var root = CollectionRow.decode(row.value()).root();
-        for (int i = 0; !root.isLeaf() && i < root.count(); i++) {
+        for (int i = 0; !root.isLeaf() && i < root.count() && pieces < PIECES_MAX; i++) {
+            pieces++;
             var rowKey = RowKeys.ofBlock(root.childId(i));
             if (!storage.isInMemory(rowKey)) missing.add(rowKey);
         }

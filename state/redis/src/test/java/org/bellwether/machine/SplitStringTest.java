@@ -83,6 +83,16 @@ class SplitStringTest {
     }
 
     @Test
+    void joiningThePiecesOfTheSameEntryUsesUpTheTurn() {
+        var host = new DirectHost(new Layers(leader.machine, leader.tables));
+        var entry = leader.open(MILLIS, host);
+        entry.perform(call("SETBIT k 8000000 1"), (_, _) -> Bytes.EMPTY).orThrow();
+        host.budget().renew();
+        entry.read(new Read.GetMany(List.of(KEY, KEY, KEY))).orThrow();
+        assertTrue(host.budget().steps() > 3_000_000 / 64, host.budget().steps() + " steps");
+    }
+
+    @Test
     void anInspectionAndARefusedPutReturnNoLongValue() {
         write(leader, new Command.Put(KEY, anyBytes(500_000)));
         var outcome = leader.machine.read(new Read.Inspect(KEY));

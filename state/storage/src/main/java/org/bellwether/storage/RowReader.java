@@ -18,6 +18,9 @@ public interface RowReader extends AppliedState {
     /// several keys, the processor can overlap these waits. This changes nothing and reads no disk.
     default void prefetch(List<Bytes> keys) {}
 
+    /// Announces a copy of rows, to a reader that limits work.
+    default void beforeCopy(int bytes) {}
+
     /// Returns keys whose deadline is of the same kind as this one (a date or a duration) and not later, ordered by
     /// deadline and then by key.
     ///

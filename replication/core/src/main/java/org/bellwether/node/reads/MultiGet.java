@@ -41,7 +41,10 @@ final class MultiGet {
             if (!rowsLoaded && storage.isSlow()
                     && !storage.isInMemory(machine.catalog().rowKey(database, key)))
                 return null;
-            var row = machine.joined(database, key);
+            // Beyond the bytes of a turn, a split string is left to the background, like a large one.
+            var row = bytes > Limits.TURN_READ_BYTES
+                    ? machine.stored(database, key)
+                    : machine.joined(database, key);
             int largeBytes = LargeStrings.length(row);
             if (largeBytes != LargeStrings.NONE) {
                 hasLongValue = true;

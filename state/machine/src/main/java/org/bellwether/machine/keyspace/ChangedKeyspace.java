@@ -151,6 +151,9 @@ public final class ChangedKeyspace implements Keyspace {
         return notifier.wantsValueOf(key) ? SplitStrings.joined(this, row) : row;
     }
 
+    @Override
+    public void beforeJoin(int bytes) { rows.beforeCopy(bytes); }
+
     /// See [RowReader#prefetch].
     public void prefetch(List<Bytes> rowKeys) {
         rows.prefetch(rowKeys);

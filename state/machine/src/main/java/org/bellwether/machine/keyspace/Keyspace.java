@@ -36,6 +36,10 @@ public interface Keyspace {
     /// Called if a result may depend on [#now] in a way that [#stored] does not show.
     default void timeSeen() {}
 
+    /// Called before the pieces of a string are joined. Nothing else counts those that the same
+    /// entry has written.
+    default void beforeJoin(int bytes) {}
+
     /// Returns the row of a key, with its deadline; null if the key is absent or has expired.
     default @Nullable Versioned stored(int database, Bytes key) {
         if (database != 0 && !catalog().hasSpaces()) return null;

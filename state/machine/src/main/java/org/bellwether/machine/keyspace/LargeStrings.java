@@ -33,7 +33,9 @@ public final class LargeStrings {
     /// Returns the whole string of a stored row. The caller limits its length.
     public static Bytes read(Keyspace keyspace, Versioned row) {
         var root = CollectionRow.decode(row.value()).root();
-        var bytes = new byte[length(row)];
+        int length = length(row);
+        keyspace.beforeJoin(length);
+        var bytes = new byte[length];
         for (int at = 0; at < bytes.length; at += SLICE_BYTES) {
             var tree = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE)).tree(root);
             StringPieces.readInto(tree, at,
