@@ -42,5 +42,7 @@ record Contacts(List<Address> nodes, Credentials credentials, @Nullable Authorit
         return "Contacts" + nodes;
     }
 
-    List<String> names() { return nodes.stream().map(Address::toString).toList(); }
+    List<String> names() {
+        return nodes.stream().map(Address::toString).toList();
+    }
 }

@@ -29,7 +29,9 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
 
     /// Whether the directory has held a node of a listed cluster, which has newer data than any
     /// files of Redis.
-    boolean wasMember() { return Files.exists(dir.resolve(FILE)); }
+    boolean wasMember() {
+        return Files.exists(dir.resolve(FILE));
+    }
 
     SecretAdoption adoption() throws StartException {
         try {

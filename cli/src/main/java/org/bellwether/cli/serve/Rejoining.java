@@ -37,7 +37,9 @@ final class Rejoining {
         WaitingNode open() throws StartException;
     }
 
-    void enable() { isEnabled = true; }
+    void enable() {
+        isEnabled = true;
+    }
 
     void check(boolean hasContacts) {
         if (isEnabled && !hasContacts) throw new Failure(Exit.USAGE, "--rejoin needs --join");

@@ -40,7 +40,9 @@ public final class RemovedFolder {
         return cluster.equals(own) || Lineage.succeeds(cluster, own);
     }
 
-    public static NodeId nodeIn(Path dir) throws StartException { return identify(dir).node(); }
+    public static NodeId nodeIn(Path dir) throws StartException {
+        return identify(dir).node();
+    }
 
     private static Identity identify(Path dir) throws StartException {
         try (var disk = DataFolder.open(dir)) {

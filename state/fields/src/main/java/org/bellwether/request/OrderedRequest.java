@@ -34,7 +34,9 @@ public interface OrderedRequest extends Consumer<Outcome> {
     }
 
     /// Whether it waits for data if it starts by itself. It then outlasts a missing quorum too.
-    default boolean blocks() { return false; }
+    default boolean blocks() {
+        return false;
+    }
 
     /// Whether it needs no other node if it starts by itself, and so works without a quorum.
     boolean isLocal();

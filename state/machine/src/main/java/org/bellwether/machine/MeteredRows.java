@@ -26,7 +26,9 @@ record MeteredRows(RowReader rows, Work work) implements RowReader {
     }
 
     @Override
-    public void beforeCopy(int bytes) { work.addBytes(bytes); }
+    public void beforeCopy(int bytes) {
+        work.addBytes(bytes);
+    }
 
     @Override
     public void prefetch(List<Bytes> keys) {

@@ -29,7 +29,9 @@ final class BlockingStep extends StoreStep {
     }
 
     @Override
-    public boolean blocks() { return true; }
+    public boolean blocks() {
+        return true;
+    }
 
     @Override
     public boolean isLocal() {

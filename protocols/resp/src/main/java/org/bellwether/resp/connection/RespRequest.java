@@ -514,7 +514,9 @@ public final class RespRequest implements Consumer<Outcome> {
     }
 
     /// Whether it [#blocks], or [is tried][#isTried].
-    boolean mayBlock() { return blocks; }
+    boolean mayBlock() {
+        return blocks;
+    }
 
     /// Whether this blocking command runs as a [BlockingStep], and so does not [block][#blocks].
     boolean isTried() {

@@ -14,7 +14,9 @@ public sealed interface BootstrapReply {
     record Waiting(UUID id, List<String> list, boolean isBusy, @Nullable UUID reservedBy,
             boolean hasData) implements BootstrapReply {
         /// Such a node is reserved by itself. It never serves its data, but may have the last copy.
-        public boolean isRemoved() { return !hasData && id.equals(reservedBy); }
+        public boolean isRemoved() {
+            return !hasData && id.equals(reservedBy);
+        }
     }
 
     /// The node has data of a cluster.

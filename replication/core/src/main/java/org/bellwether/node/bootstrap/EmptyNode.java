@@ -46,7 +46,9 @@ public final class EmptyNode {
     }
 
     /// Whether this node's data is newer than that of the removed node.
-    boolean hasSeenRemovalOf(UUID node) { return formerPeers.contains(new NodeId(node)); }
+    boolean hasSeenRemovalOf(UUID node) {
+        return formerPeers.contains(new NodeId(node));
+    }
 
     public synchronized BootstrapReply.Waiting reply() {
         return new BootstrapReply.Waiting(id, list, isBusy, reservedBy, hasData);

@@ -152,7 +152,9 @@ public final class ChangedKeyspace implements Keyspace {
     }
 
     @Override
-    public void beforeJoin(int bytes) { rows.beforeCopy(bytes); }
+    public void beforeJoin(int bytes) {
+        rows.beforeCopy(bytes);
+    }
 
     /// See [RowReader#prefetch].
     public void prefetch(List<Bytes> rowKeys) {

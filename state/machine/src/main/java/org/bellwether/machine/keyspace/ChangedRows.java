@@ -145,7 +145,9 @@ final class ChangedRows {
         storage.prefetch(keys);
     }
 
-    void beforeCopy(int bytes) { storage.beforeCopy(bytes); }
+    void beforeCopy(int bytes) {
+        storage.beforeCopy(bytes);
+    }
 
     /// @param after null to delete the row
     void put(Bytes key, @Nullable Versioned after) {
