@@ -97,8 +97,9 @@ public final class BootstrapAttempt {
         }
         if (node.isBusy()) return "is creating or joining a cluster";
         if (node.isRemoved() && !self.hasSeenRemovalOf(node.id())) {
-            return "was removed from a cluster, and may have data that this node lacks. If that"
-                    + " cluster is lost, run `bell recover` there, or give it an empty volume";
+            return "was removed from a cluster, and still has its data" + (own.hasData()
+                    ? ". This node's is older, unless you have just recovered it. " + CHOOSE
+                    : "; only if no member has data any more, run `bell recover` there");
         }
         if (!own.hasData() && node.reservedBy() != null && !node.reservedBy().equals(own.id())) {
             return "was reserved for an earlier cluster, whose first node has lost its data. To"
