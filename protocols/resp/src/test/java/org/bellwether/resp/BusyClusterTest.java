@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
@@ -208,15 +210,26 @@ class BusyClusterTest {
 
     @Test
     void aPopThatHasWaitedTakesNothingIfItsClientHasGone() throws IOException {
-        admin.say("RPUSH jobs 1");
+        var pops = List.of("INCR done", "LPOP jobs", "BLPOP jobs 0", "GET k; BLPOP jobs 0",
+                "GET k; BLMOVE jobs to LEFT LEFT 0", "MULTI; LPOP jobs; EXEC");
+        var queues = IntStream.range(0, 2 * pops.size()).mapToObj(i -> "jobs" + i).sorted()
+                .toList();
+        for (var queue : queues)
+            admin.call("RPUSH", queue, "job");
         var script = occupyLeader();
+        var next = queues.iterator();
         for (var node : ports.leaderAndReplica())
-            for (var pop : List.of("INCR done; LPOP jobs", "BLPOP jobs 0",
-                    "MULTI; LPOP jobs; EXEC"))
-                ports.connect(node).lines(pop).endOutput();
+            for (var pop : pops)
+                ports.connect(node).lines(pop.replace("jobs", next.next())).endOutput();
 
         assertError("ERR", script.read());
-        assertEquals("1", admin.say("LPOP jobs"));
+        for (var node : ports.leaderAndReplica()) {
+            var operator = new CacheClient(ports.connect(node));
+            await("the ends of the pops",
+                    () -> Stream.of("incr", "lpop", "blpop", "blmove", "exec", "NULL")
+                            .map("cmd="::concat).noneMatch(operator.say("CLIENT LIST")::contains));
+        }
+        assertEquals(queues, admin.say("KEYS jobs*"));
         assertEquals("2", admin.say("GET done"));
     }
 

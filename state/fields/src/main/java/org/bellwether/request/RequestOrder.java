@@ -75,6 +75,11 @@ public class RequestOrder {
 
         boolean allowsSequences();
 
+        /// Whether the client has closed its side, so that nothing must begin to wait for it.
+        default boolean hasLeft() {
+            return false;
+        }
+
         /// Returns 64 random bits.
         long randomId();
 
@@ -320,7 +325,7 @@ public class RequestOrder {
     }
 
     private int fail(SentSequence sequence, Outcome outcome) {
-        int done = sequence.fail(outcome);
+        int done = sequence.fail(outcome, !host.hasLeft());
         if (done < sequence.requests.size() && failure == null) {
             returned = 1;
             // The leader may drop all further writes with the old ID.

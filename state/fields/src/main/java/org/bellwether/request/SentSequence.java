@@ -82,12 +82,13 @@ final class SentSequence implements RequestOrder.SequenceCaller {
     }
 
     /// Like [#answer], after a failure of the cluster. If nothing can have changed, it stops before
-    /// a blocking request.
-    int fail(Outcome failure) {
+    /// a blocking request that may wait.
+    int fail(Outcome failure, boolean mayWait) {
         var ofReads = failure instanceof Outcome.Unknown ? READ_LOST : failure;
         boolean isUnchanged = failure.isSafeToRetry()
                 || steps.stream().allMatch(Read.class::isInstance);
-        long failed = owners.stream().takeWhile(owner -> !isUnchanged || !owner.blocks()).count();
+        long failed = owners.stream()
+                .takeWhile(owner -> !(mayWait && isUnchanged && owner.blocks())).count();
         return answer(steps.stream().limit(failed)
                 .map(step -> step instanceof Read ? ofReads : failure).toList());
     }

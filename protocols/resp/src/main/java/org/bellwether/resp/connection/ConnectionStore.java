@@ -134,6 +134,11 @@ final class ConnectionStore implements RequestOrder.Host {
     }
 
     @Override
+    public boolean hasLeft() {
+        return writes.hasInputEnded();
+    }
+
+    @Override
     public long randomId() {
         return ThreadLocalRandom.current().nextLong();
     }
