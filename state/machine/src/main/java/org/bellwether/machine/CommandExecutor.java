@@ -315,8 +315,12 @@ public final class CommandExecutor implements RunningWrite {
         var current = rowFor(database, command);
         boolean returnsLarge = command.givesBack() && canAssemble(current);
         var refusal = refusal(command.condition(), command.givesBack() && !returnsLarge, current);
-        if (refusal != null) return refusal;
         var before = shown(current, returnsLarge);
+        if (refusal != null) {
+            return returnsLarge
+                    ? new Outcome.Refused(new Refusal.ConditionFailed(before, keyspace.revision()))
+                    : refusal;
+        }
         return applied(command.result(before), change(database, command, current));
     }
 

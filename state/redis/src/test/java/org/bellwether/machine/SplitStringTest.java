@@ -21,6 +21,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
@@ -90,6 +91,20 @@ class SplitStringTest {
         host.budget().renew();
         entry.read(new Read.GetMany(List.of(KEY, KEY, KEY))).orThrow();
         assertTrue(host.budget().steps() > 3_000_000 / 64, host.budget().steps() + " steps");
+    }
+
+    @Test
+    void aRefusedPutInATransactionReturnsTheValueThatItAsksFor() {
+        var value = anyBytes(Limits.DEFAULT.valueBytesMax() + 1);
+        write(leader, new Command.Put(KEY, value));
+        for (var condition : List.of(Condition.ABSENT, new Condition.ValueIs(KEY))) {
+            var put = new Command.Put(KEY, KEY, condition, Expiry.KEEP, true);
+            var steps = (Result.Steps) write(leader,
+                    new Command.Transaction(List.of(), List.of(put))).orThrow().result();
+            assertTrue(steps.outcomes()
+                    .getFirst() instanceof Outcome.Refused(Refusal.ConditionFailed(var current, var _))
+                    && current != null && current.value().equals(value));
+        }
     }
 
     @Test
