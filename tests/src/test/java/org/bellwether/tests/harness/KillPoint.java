@@ -88,7 +88,7 @@ public enum KillPoint {
             "the tables are about to be saved"),
 
     COMMITS_NOT_IN_ROCKSDB(Scenario.COMPACTION, Role.FOLLOWER, "storage.rocksdb.Database.write",
-            "storage.rocksdb.Database.writeAsBatch",
+            "storage.rocksdb.Database.writeThrough",
             "commits that clients have read are about to be written to RocksDB"),
 
     TABLES_SYNCED_NOT_ACTIVE(Scenario.COMPACTION, Role.FOLLOWER,

@@ -294,7 +294,9 @@ public final class Block {
         boolean isInPlace = isNew && isLeaf() && padded(newLength) == bytes.length;
         var block = new Block(isInPlace ? bytes : new byte[padded(newLength)], level(),
                 count + added, newLength);
-        moveOthers(from, to, block);
+        if (!isInPlace)
+System.arraycopy(bytes, HEADER_BYTES, block.bytes, HEADER_BYTES, END_BYTES * from);
+moveOthers(from, to, block);
         if (isInPlace) Arrays.fill(bytes, newLength, bytes.length, (byte) 0);
         for (int i = 0; i < elements.size(); i++)
             block.write(from + i, elements.get(i));
@@ -310,8 +312,6 @@ public final class Block {
         int tailAt = start(to);
         int tailShift = target.length - length;
         var into = target.bytes;
-        if (into != bytes)
-            System.arraycopy(bytes, HEADER_BYTES, into, HEADER_BYTES, END_BYTES * from);
         if (tailShift > 0)
             System.arraycopy(bytes, tailAt, into, tailAt + tailShift, length - tailAt);
         System.arraycopy(bytes, middleAt, into, middleAt + middleShift, middleBytes);
