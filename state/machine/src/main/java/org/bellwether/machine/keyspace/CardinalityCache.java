@@ -1,5 +1,6 @@
 package org.bellwether.machine.keyspace;
 
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ final class CardinalityCache {
     long get(Bytes key, Bytes value, LongSupplier estimate) {
         if (value.length() > VALUE_BYTES_MAX) return estimate.getAsLong();
         int slot = Math.floorMod(key.hashCode(), SLOTS);
-        if (!value.equals(values[slot])) {
+        if (!Objects.equals(value, values[slot])) {
             estimates[slot] = estimate.getAsLong();
             values[slot] = value;
         }

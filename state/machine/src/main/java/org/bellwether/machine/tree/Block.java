@@ -295,8 +295,8 @@ public final class Block {
         var block = new Block(isInPlace ? bytes : new byte[padded(newLength)], level(),
                 count + added, newLength);
         if (!isInPlace)
-System.arraycopy(bytes, HEADER_BYTES, block.bytes, HEADER_BYTES, END_BYTES * from);
-moveOthers(from, to, block);
+            System.arraycopy(bytes, HEADER_BYTES, block.bytes, HEADER_BYTES, END_BYTES * from);
+        moveOthers(from, to, block);
         if (isInPlace) Arrays.fill(bytes, newLength, bytes.length, (byte) 0);
         for (int i = 0; i < elements.size(); i++)
             block.write(from + i, elements.get(i));
