@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -172,10 +174,9 @@ class TreeTest {
         var work = new Work(Long.MAX_VALUE);
         var together = new Tree(Block.EMPTY, store, work, Tree.BLOCK_BYTES_MAX);
         var stored = Block.EMPTY.array();
-        int copies = 0;
+        Set<byte[]> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i = 0; i < 2_000; i++) {
             var alone = new Tree(new Block(stored), store, work, Tree.BLOCK_BYTES_MAX);
-            var before = together.root().array();
             var key = bytes("k" + random.nextInt(80));
             var value = bytes("v".repeat(random.nextInt(12)));
             for (var tree : List.of(together, alone)) {
@@ -186,9 +187,9 @@ class TreeTest {
             }
             stored = alone.root().array();
             assertArrayEquals(stored, together.root().array());
-            if (together.root().array() != before) copies++;
+            arrays.add(together.root().array());
         }
-        assertTrue(copies < 300, copies + " copies");
+        assertTrue(arrays.size() < 300, arrays.size() + " copies");
     }
 
     @Test
