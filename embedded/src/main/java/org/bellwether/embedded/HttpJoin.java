@@ -72,7 +72,7 @@ final class HttpJoin implements JoinRequest, AutoCloseable {
             return outcome(http.send(request.build(), BodyHandlers.ofString(), ANSWER_MAX));
         } catch (SSLHandshakeException untrusted) {
             return new Outcome.Refused(new Refusal.Conflict(
-                    member + " is not a node of the cluster that has made the token"));
+                    member + " is not a node of the cluster that issued the join token"));
         } catch (IOException failed) {
             return new Outcome.Overloaded(Busy.NO_LEADER,
                     "cannot reach the node at " + member + ": " + failed);

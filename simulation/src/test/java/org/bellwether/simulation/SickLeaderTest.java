@@ -69,7 +69,7 @@ class SickLeaderTest {
             cluster.expect("another node leads", !cluster.node(PREFERRED).leads());
             var events = ask(cluster, PREFERRED, store -> store.events(0));
             cluster.expect("an event gives the reason", events.stream().anyMatch(event -> event
-                    .text().matches("n3 hands leadership over to n., because " + fault.warning)));
+                    .text().matches("n3 transfers leadership to n., because " + fault.warning)));
             expectNoElection(cluster, 25);
             expectNamed(cluster, fault.warning, PREFERRED);
             fault.set(cluster, PREFERRED, 0);

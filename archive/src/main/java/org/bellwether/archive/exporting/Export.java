@@ -166,7 +166,7 @@ public final class Export implements AutoCloseable {
         if (request.knowsMark) write(mark);
         if (withoutDates > 0 && !request.follows) {
             log.warn("in the RDB file for {}, the fields of {} hashes do not expire; `bell export"
-                    + " --for` writes a file that keeps their dates", request.client, withoutDates);
+                    + " --for` writes a file that keeps their TTLs", request.client, withoutDates);
         }
         return withoutDates > 0;
     }

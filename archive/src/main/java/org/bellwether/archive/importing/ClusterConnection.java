@@ -57,7 +57,7 @@ final class ClusterConnection implements AutoCloseable {
                 if (waiting == null && (isLate || isDown))
                     throw ImportException.unavailable(why, failed);
                 if (waiting != null && isLate) {
-                    waiting.accept(why + ": " + ImportException.reasonOf(failed) + "; trying on");
+                    waiting.accept(why + ": " + ImportException.reasonOf(failed) + "; retrying");
                     since = System.nanoTime();
                 }
                 node = (node + 1) % nodes.size();

@@ -180,7 +180,7 @@ public final class ImportCheck {
             } catch (RdbFormatException unknown) {
                 throw ImportException
                         .refused("the snapshot of " + shard + ", " + unknown.getMessage()
-                                + "; with --scan, the check goes on behind such a key");
+                                + "; with --scan, the check continues after such a key");
             }
         }
         requireAllFit();

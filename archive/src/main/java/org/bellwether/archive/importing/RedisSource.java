@@ -120,7 +120,7 @@ public final class RedisSource {
         try (var socket = RespSocket.open(entry.at(primary()))) {
             var info = socket.info("server");
             if (info.containsKey("bellwether_version"))
-                throw ImportException.refused(url + " is a node of Bellwether, and no Redis");
+                throw ImportException.refused(url + " is a Bellwether node, not a Redis server");
             version = ServerVersion.of(info);
             var mode = info.getOrDefault("server_mode", info.getOrDefault("redis_mode", ""));
             if (mode.equals("sentinel")) {

@@ -19,7 +19,9 @@ enum RefusalAdvice {
     }
 
     private String ofSpace(String refusal, boolean isStaged) {
-        var advice = (refusal.contains("'maxmemory'") ? "Raise maxmemory" : "Give the nodes room")
+        var advice = (refusal.contains("'maxmemory'")
+                ? "Raise maxmemory"
+                : "Give the nodes more space")
                 + ", and run the import again";
         if (!isStaged) return advice;
         return advice + ". " + switch (this) {

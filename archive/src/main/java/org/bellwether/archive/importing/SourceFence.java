@@ -14,8 +14,8 @@ final class SourceFence implements AutoCloseable {
     private static final Duration WORK_MAX = Duration.ofSeconds(25);
     private static final String REPLICAS_NEEDED = "min-replicas-to-write";
     private static final String FENCING_REPLICAS = "1000000";
-    private static final String STOP_WRITERS = ". Stop all that writes to it, and run `bell import"
-            + " finish --writers-stopped`";
+    private static final String STOP_WRITERS = ". Stop all clients that write to it, and run"
+            + " `bell import finish --writers-stopped`";
 
     private final RedisSource source;
     private final List<RespSocket> primaries;
@@ -77,7 +77,8 @@ final class SourceFence implements AutoCloseable {
         requirePrimaries();
         if (pausedSeconds() > WORK_MAX.toSeconds()) {
             throw ImportException.refused("the last comparison has taken more than "
-                    + WORK_MAX.toSeconds() + " s, so the source goes on" + STOP_WRITERS);
+                    + WORK_MAX.toSeconds() + " s, so the source accepts writes again"
+                    + STOP_WRITERS);
         }
         if (canBecomeReplica() && becomesReplica(primaries.getFirst())) return "REPLICAOF NO ONE";
         if (!source.version().fencesScripts()) throw cannotFenceScripts();

@@ -188,7 +188,8 @@ public final class RespInput {
 
     private void expect(char next) throws IOException {
         fill();
-        if (buffer[position++] != next) throw new ProtocolException("a string has another length");
+        if (buffer[position++] != next)
+            throw new ProtocolException("a string does not have its declared length");
     }
 
     /// Reads a command that a primary has sent.

@@ -94,8 +94,8 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
         /// Returns what an operator can do; empty if the newest rules are in effect.
         public String advice() {
             if (version >= newest) return "";
-            return "rules: version " + version + " of " + newest + "; `bell upgrade` changes that"
-                    + " once every node runs the new program"
+            return "cluster version " + version + " of " + newest + "; `bell upgrade` raises it"
+                    + " once every node runs the new binary"
                     + (upgradeAt < 0
                             ? ""
                             : ", or it happens at " + Instant.ofEpochMilli(upgradeAt)

@@ -211,10 +211,10 @@ public final class NodeClient {
     /// Describes why there is no answer. The messages of the HTTP client are about its parser.
     private static String reason(IOException broken) {
         if (AuthenticatedHttp.isWithoutTls(broken))
-            return "does not use TLS, so it is not of this cluster; nothing was sent."
+            return "does not use TLS, so it does not belong to this cluster; nothing was sent."
                     + " For an insecure cluster, use --node http://HOST:PORT without credentials";
         if (AuthenticatedHttp.isUntrusted(broken))
-            return "cannot prove that it is of this cluster: " + broken.getMessage()
+            return "cannot prove that it belongs to this cluster: " + broken.getMessage()
                     + "; --ca FILE names the cluster's ca.pem";
         if (broken instanceof HttpConnectTimeoutException) return "cannot be reached in time";
         if (isUnreached(broken)) return "cannot be reached";

@@ -68,7 +68,7 @@ public final class WatchCommand implements Callable<Integer> {
                 // The next node goes on from the position.
             } catch (Failure failed) {
                 if (failed.exitCode() != Exit.UNAVAILABLE) throw failed;
-                if (!hasWarned) System.err.println("bell: " + failed.getMessage() + "; trying on");
+                if (!hasWarned) System.err.println("bell: " + failed.getMessage() + "; retrying");
                 hasWarned = true;
             }
             if (linesLeft > 0) Thread.sleep(RETRY);

@@ -195,7 +195,7 @@ final class DevCluster {
             // A node that is joining is reported by `addRequested`.
             if (entry.getKey() > layout.nodes()) return false;
             String name = DevLayout.name(entry.getKey());
-            System.out.println("%s is gone (exit code %d); bell dev restart %s --dir %s starts it"
+            System.out.println("%s exited with code %d; bell dev restart %s --dir %s starts it"
                     .formatted(name, process.exitValue(), name, dir));
             DevRestartCommand.storeExitCode(folder(entry.getKey()), process.exitValue());
             return true;

@@ -36,8 +36,8 @@ public final class UpgradeCommand implements Runnable {
         if (answer.status() == 404) throw oldBinary(leader);
         if (answer.status() != 200) throw ServerProblem.failure(answer);
         var rules = ClusterStatus.of(client.ask(Call.get("/v1/cluster"))).rules();
-        System.out.println("version " + (rules == null ? "?" : rules.version())
-                + " of the rules is in effect");
+        System.out.println("cluster version " + (rules == null ? "?" : rules.version())
+                + " is in effect");
     }
 
     /// Such a leader knows no newer version, so it would report success without changing anything.

@@ -94,8 +94,10 @@ public final class StatusCommand implements Runnable {
             System.out.println(status.rules().advice());
         if (status.hasAuthority()) {
             System.out.println(status.security().equals("required")
-                    ? "security: TLS and a login are required, unless a Redis port waives them"
-                    : "security: TLS and a login are optional; `bell secure --require` changes that");
+                    ? "security: TLS and authentication are required, unless a Redis port"
+                            + " waives them"
+                    : "security: TLS and authentication are optional;"
+                            + " `bell secure --require` changes that");
         }
         for (var warning : status.warnings())
             System.out.println("warning: " + Printable.line(warning));

@@ -110,7 +110,7 @@ public final class CaCommand {
         private static final String PATH = SecurityStatus.PATH + "/rotate";
         private static final String REPLACED = """
                 the cluster has a new certificate authority
-                  clients need the new ca.pem, which is in the folder of each node
+                  clients need the new ca.pem, which is in each node's data directory
                   take a new backup: restoring an older one brings the old key back
                   if the old key was stolen, so were the hashes of all passwords: change them with `bell user set`
                 """;

@@ -51,10 +51,10 @@ public final class SecureCommand implements Runnable {
         System.out.println(require || status.required()
                 ? "the cluster is secure: nodes and clients must use TLS, and clients must authenticate"
                 : """
-                        the cluster is still open: TLS and a login are possible, but not required
-                          connections to this node without TLS or without a login: %d
-                          `bell user add` makes users, and `bell connect` shows how clients connect
-                          when all clients are changed over, run `bell secure --require`"""
+                        the cluster is still open: TLS and authentication are optional
+                          connections to this node without TLS or without authentication: %d
+                          `bell user add` creates users; `bell connect` shows how clients connect
+                          when all clients have switched, run `bell secure --require`"""
                         .formatted(status.openClients()));
     }
 

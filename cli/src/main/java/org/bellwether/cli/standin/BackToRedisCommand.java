@@ -26,7 +26,7 @@ public final class BackToRedisCommand implements Callable<Integer> {
     private @Nullable Path named;
 
     @Option(names = "--for", paramLabel = "SERVER",
-            description = "The oldest server that must load the data, as for `bell export`. Accepts the loss of what that format lacks (default: redis-7.0, or redis-6.2 if the old files are of Redis 6).")
+            description = "The oldest server that must load the data, as for `bell export`. Accepts the loss of what that format lacks (default: redis-7.0, or redis-6.2 if the old files are from Redis 6).")
     private @Nullable String server;
 
     @Override

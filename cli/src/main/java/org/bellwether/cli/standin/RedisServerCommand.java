@@ -80,8 +80,8 @@ public final class RedisServerCommand implements Runnable {
             throw new Failure(Exit.USAGE,
                     "use the options port and bind instead of BELLWETHER_RESP");
         if (has(all, "--insecure")) {
-            throw new Failure(Exit.USAGE, "BELLWETHER_INSECURE would open other ports than Redis's"
-                    + " without a login; remove it");
+            throw new Failure(Exit.USAGE, "BELLWETHER_INSECURE would open ports other than Redis's"
+                    + " without authentication; remove it");
         }
         if (has(all, "--resp-password-file") && options.password() != null)
             throw new Failure(Exit.USAGE,

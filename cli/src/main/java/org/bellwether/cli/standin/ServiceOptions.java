@@ -169,7 +169,7 @@ final class ServiceOptions {
             if (dir.isAbsolute() && Files.isDirectory(dir))
                 volumes.add(dir);
             else
-                warnings.accept(name + " is ignored, because " + dir + " is no directory here");
+                warnings.accept(name + " is ignored, because " + dir + " is not a directory here");
         });
         if (image != null) volumes.addAll(image.mounted());
         Path named = null;

@@ -83,8 +83,9 @@ final class StandInSteps implements StartSteps {
             return cluster.peers().isEmpty() || mayHavePeers
                     ? null
                     : RedisServerCommand.PASSWORD_NEEDED;
-        return options.nodeDir() + " holds an insecure cluster, whose other ports need no login."
-                + " Start it with `bell serve`, and run `bell secure` and `bell secure --require`";
+        return options.nodeDir() + " holds an insecure cluster, whose other ports need no"
+                + " authentication. Start it with `bell serve`, and run `bell secure` and"
+                + " `bell secure --require`";
     }
 
     @Override

@@ -59,7 +59,7 @@ final class BrowserGuard {
         if (!isOwnName(withoutPort(host))) {
             return ProblemResponse.of(HttpResponseStatus.MISDIRECTED_REQUEST, "unknown_host",
                     "browsers get answers only under a name of this node, and '" + Bytes.utf8(host)
-                            + "' is none; if it should be, start the node with --http-hosts");
+                            + "' is not one; if it should be, start the node with --http-hosts");
         }
         boolean reads = request.method().equals(HttpMethod.GET)
                 || request.method().equals(HttpMethod.HEAD);

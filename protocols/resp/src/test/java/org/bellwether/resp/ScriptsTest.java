@@ -218,7 +218,7 @@ class ScriptsTest extends FakeNodeFixture {
         for (var requests : CommandPermissionsTest.REQUESTS.values()) {
             for (var request : CommandPermissionsTest.split(requests)) {
                 var reply = inScript(client, request).toString();
-                assertFalse(reply.contains("the program has failed"), request + ": " + reply);
+                assertFalse(reply.contains("the script has failed"), request + ": " + reply);
             }
         }
         for (var listing : List.of("keys *", "scan 0", "randomkey"))
@@ -514,7 +514,8 @@ class ScriptsTest extends FakeNodeFixture {
         node.store(store -> store.refusesScripts = true);
         assertEquals(1L,
                 client.say("EVALSHA_RO " + client.call("SCRIPT", "LOAD", "return 1") + " 0"));
-        assertStartsWith("-ERR this needs version", client.call("FUNCTION", "LOAD", LIBRARY));
+        assertStartsWith("-ERR this needs cluster version",
+                client.call("FUNCTION", "LOAD", LIBRARY));
         assertEquals(0, version());
     }
 

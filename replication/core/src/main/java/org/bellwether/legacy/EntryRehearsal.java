@@ -100,7 +100,7 @@ public final class EntryRehearsal {
 
     /// Runs a script that may write.
     public Recorded run(ProgramRunner runner, Bytes code) {
-        if (isSpoiled) throw new IllegalStateException("a program has discarded its changes");
+        if (isSpoiled) throw new IllegalStateException("a script has discarded its changes");
         var recorder = new EffectsRecorder();
         logged.beginTransaction();
         var run = dryRun.run(runner, code, recorder);

@@ -12,6 +12,7 @@ import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.CommandExecutor;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +20,23 @@ import org.jspecify.annotations.Nullable;
 /// only the remaining steps.
 record LoggedCommands(CommandExecutor executor) {
     Outcome perform(Command command) {
-        var tooNew = executor.refusalByVersion(command);
-        if (tooNew != null) return tooNew;
+        int needed = RulesVersion.neededBy(command);
+        if (needed > executor.version()) return tooNew(needed);
         return switch (command) {
             case Command.Plain plain -> executor.perform(plain);
             case Command.Transaction transaction -> performAll(transaction);
             case Upload upload -> executor.upload(upload);
             default ->
-                throw new IllegalArgumentException("not a command for the tables: " + command);
+                throw new IllegalArgumentException("not a command on stored data: " + command);
         };
+    }
+
+    /// The outcomes of such a log are part of the released rules, so this text never changes. Users
+    /// normally get another, because the leader refuses the command before it reaches the log.
+    private Outcome tooNew(int needed) {
+        return new Outcome.Refused(new Refusal.Conflict("this needs version " + needed
+                + " of the cluster's rules, and version " + executor.version() + " is in effect:"
+                + " once every node runs the new program, `bell upgrade` changes that"));
     }
 
     private Outcome applied(Result result) {

@@ -104,7 +104,8 @@ final class Recovery {
                 segments.add(new Segment(readHeader(name)));
         }
         if (segments.isEmpty())
-            throw new DamagedLogException(BallotFile.NAME, 0, "there is a ballot but no log");
+            throw new DamagedLogException(BallotFile.NAME, 0,
+                    "there is a file 'ballot' but no log");
         for (int i = 0; i < segments.size(); i++) {
             boolean isLast = i == segments.size() - 1;
             scan(segments.get(i), isLast ? null : segments.get(i + 1));
@@ -123,7 +124,7 @@ final class Recovery {
 
     private void requireExpected(String file, Identity found) throws IOException {
         if (!found.cluster().equals(expected.cluster())) {
-            throw new IOException("%s belongs to cluster %s; this node is of cluster %s"
+            throw new IOException("%s belongs to cluster %s; this node belongs to cluster %s"
                     .formatted(file, found.cluster(), expected.cluster()));
         }
         if (!found.node().equals(expected.node())) {
@@ -157,7 +158,7 @@ final class Recovery {
         long made = segment.header.fileBytes();
         if (size < made) {
             throw new DamagedLogException(segment.name, size, ("the file ends here, and it had %d"
-                    + " bytes when it was created: it was cut short, and it is unknown"
+                    + " bytes when it was created: it was truncated, and it is unknown"
                     + " which entries are missing").formatted(made));
         }
     }

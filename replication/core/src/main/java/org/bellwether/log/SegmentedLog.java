@@ -124,7 +124,7 @@ public final class SegmentedLog implements LogStore {
     private static void requireBallot(Disk disk) throws IOException {
         if (disk.names().contains(BallotFile.NAME)) return;
         if (!exists(disk)) throw new IOException("there is no log in this directory");
-        throw new DamagedLogException(BallotFile.NAME, 0, "there is a log but no ballot;"
+        throw new DamagedLogException(BallotFile.NAME, 0, "there is a log but no file 'ballot';"
                 + " this node may have voted, and cannot know for which candidate");
     }
 

@@ -235,7 +235,7 @@ final class EntryApplier {
                 writes.answerWrites(at, outcomes);
                 if (machine.version() != version) {
                     events.add(Kind.STATE_MACHINE_RAISED, null, at, isNew(at),
-                            "the state machine now uses version " + machine.version());
+                            "upgraded to cluster version " + machine.version());
                 } else if (Payload.isUpgrade(entry.payload())) {
                     time.upgradeAnnounced(entry.payload());
                 }
@@ -278,7 +278,7 @@ final class EntryApplier {
         early.truncated(0);
         slicer.cancel();
         events.add(Kind.SNAPSHOT_INSTALLED, null, head.position().term(),
-                "the state as of entry " + head.position().index() + " was installed, "
+                "a snapshot as of entry " + head.position().index() + " was installed, "
                         + machine.catalog().allKeys(head.metadata().keys()) + " keys");
         time.tablesReplaced(head.position().term());
         machine.tablesReplaced();

@@ -112,7 +112,7 @@ final class MessageAssembler {
             }
             return message;
         } catch (BadFrameException damaged) {
-            log.warn("a message in pieces from node {} is dropped: {}", from, damaged.getMessage());
+            log.warn("dropped a large message from node {}: {}", from, damaged.getMessage());
             return null;
         }
     }

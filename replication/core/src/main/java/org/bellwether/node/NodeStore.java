@@ -108,7 +108,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     private Raft raft() {
-        return Objects.requireNonNull(context.raft(), "the node does not run");
+        return Objects.requireNonNull(context.raft(), "the node is not running");
     }
 
     /// Most commands go straight to [Writes]. Three kinds take a step before that: a command with

@@ -104,7 +104,7 @@ final class NodeWiring {
     // The front ends are built after the node, and set these two before it starts.
     BooleanSupplier areClientsBehind = () -> false;
     ProgramRunner scriptRunner = (_, _) -> {
-        throw new UnsupportedOperationException("this node runs no programs");
+        throw new UnsupportedOperationException("this node runs no scripts");
     };
 
     NodeWiring(NodeParts parts, Node node) {

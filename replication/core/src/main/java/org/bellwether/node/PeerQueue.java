@@ -87,7 +87,8 @@ final class PeerQueue {
         var queued = new Queued(part, mayUsePieces && part.bytes() > limits.entryBytesMax());
         if (queued.publishedBytes() > 0 && publishedBytes > limits.peerMessagesBytesMax()) {
             if (!hasDropped)
-                log.warn("published messages for node {} are dropped, because {} bytes are waiting",
+                log.warn("published messages for node {} are dropped, because {} bytes"
+                        + " are waiting for it; check that node and the network",
                         peer, publishedBytes);
             hasDropped = true;
             return;

@@ -128,7 +128,10 @@ class ExpiryAndEditTest {
         var outcomes = new Machine(new MemoryStorage(), NoCalls.TABLE, LegacyRules.ALL).apply(1,
                 Payload.of(new Stamp(1, 0),
                         List.of(CommandCodec.encode(new Command.SetLeaseReads(true)))));
-        assertEquals(List.of(new Outcome.Refused(Machine.needsNewerRules(3, 1))), outcomes);
+        var released = new Refusal.Conflict("this needs version 3 of the cluster's rules, and"
+                + " version 1 is in effect: once every node runs the new program, `bell upgrade`"
+                + " changes that");
+        assertEquals(List.of(new Outcome.Refused(released)), outcomes);
     }
 
     // Puts and deletes.

@@ -260,7 +260,7 @@ class LogDamageTest {
             assertContains(refusal(disk, IDENTITY), "log-");
         }
         segments.forEach(whole::remove);
-        assertContains(refusal(whole, IDENTITY), "a ballot but no log");
+        assertContains(refusal(whole, IDENTITY), "a file 'ballot' but no log");
         assertTrue(SegmentedLog.exists(whole));
     }
 
@@ -309,10 +309,10 @@ class LogDamageTest {
         }
         var bare = whole.copy();
         segments.forEach(bare::remove);
-        assertContains(refusal(bare, IDENTITY), "a ballot but no log");
+        assertContains(refusal(bare, IDENTITY), "a file 'ballot' but no log");
         bare.remove(BallotFile.NAME);
         assertTrue(SegmentedLog.exists(bare));
-        assertContains(refusal(bare, IDENTITY), "a log but no ballot");
+        assertContains(refusal(bare, IDENTITY), "a log but no file 'ballot'");
     }
 
     /// A base from an old backup or an earlier compaction does not match the segments.
@@ -334,7 +334,7 @@ class LogDamageTest {
         assertContains(refusal(disk, IDENTITY), "the log has a gap");
         var mixed = compactedLog();
         mixed.put(LogBase.NAME, restarted);
-        assertContains(refusal(mixed, IDENTITY), "a ballot but no log");
+        assertContains(refusal(mixed, IDENTITY), "a file 'ballot' but no log");
     }
 
     @Test
@@ -442,7 +442,7 @@ class LogDamageTest {
         var disk = threeEntries();
         disk.remove(BallotFile.NAME);
         assertTrue(SegmentedLog.exists(disk));
-        assertContains(refusal(disk, IDENTITY), "there is a log but no ballot");
+        assertContains(refusal(disk, IDENTITY), "there is a log but no file 'ballot'");
     }
 
     @Test

@@ -248,7 +248,7 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
         int version = in.u8();
         if (version < VERSION_WITHOUT_RESP || version > VERSION) {
             throw new IllegalArgumentException("the membership has format version " + version
-                    + "; this program reads versions " + VERSION_WITHOUT_RESP
+                    + "; this binary reads versions " + VERSION_WITHOUT_RESP
                     + " to " + VERSION);
         }
         var cluster = new ClusterId(in.uuid());

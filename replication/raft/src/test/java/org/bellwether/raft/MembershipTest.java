@@ -123,7 +123,7 @@ class MembershipTest {
         assertThrows(IllegalArgumentException.class, () -> Membership.decode(longer));
         whole[0] = 9;
         var refused = assertThrows(IllegalArgumentException.class, () -> Membership.decode(whole));
-        assertEquals("the membership has format version 9; this program reads versions 2 to 7",
+        assertEquals("the membership has format version 9; this binary reads versions 2 to 7",
                 refused.getMessage());
     }
 

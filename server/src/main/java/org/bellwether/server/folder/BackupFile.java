@@ -40,7 +40,7 @@ public final class BackupFile {
         private final String what;
 
         DamagedException(String what, @Nullable Exception cause) {
-            super("not a whole backup: " + what, cause);
+            super("incomplete backup: " + what, cause);
             this.what = what;
         }
 

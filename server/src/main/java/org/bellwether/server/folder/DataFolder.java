@@ -181,7 +181,7 @@ public final class DataFolder {
         try {
             AtomicFile.replace(dir.resolve(COPY), copyText(identity).getBytes(ISO_8859_1));
         } catch (IOException broken) {
-            log.warn("cannot note that {} is a copy: {}", dir, broken.toString());
+            log.warn("cannot record that {} is a copy: {}", dir, broken.toString());
         }
     }
 

@@ -215,7 +215,7 @@ public final class NodeFolder implements AutoCloseable {
     private static StartException noNode(Path dir) throws StartException {
         Bootstrap.refuseUnfinishedCommand(dir);
         return new StartException("there is no node in " + dir
-                + "; --new founds a new cluster, --join makes it a node of an existing one");
+                + "; use --new to create a cluster, or --join to join an existing one");
     }
 
     private static StartException refusal(Path dir, Throwable unfit) {

@@ -49,7 +49,7 @@ public final class RecoveryAdvice {
     public static String forDuplicate(@Nullable Address http) {
         return "one of the two data directories is a copy of the other, and only one of them can be used."
                 + " To add a node, join with an empty data directory: `bell serve --join "
-                + (http == null ? "HOST:PORT" : http) + " --dir NEW_FOLDER`. To move the node, stop"
+                + (http == null ? "HOST:PORT" : http) + " --dir NEW_DIR`. To move the node, stop"
                 + " the other process first, and then copy its directory";
     }
 

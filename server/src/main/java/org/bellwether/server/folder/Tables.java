@@ -73,9 +73,9 @@ public record Tables(Storage storage, @Nullable FolderDisk disk) implements Auto
             throws StartException, IOException {
         var found = kindOf(folder);
         if (found != null && found != kind) {
-            throw new StartException("the data in " + folder + " is of --storage "
+            throw new StartException("the data in " + folder + " was created with --storage "
                     + found.label() + ", not " + kind.label()
-                    + "; a node keeps the storage engine with which it was created");
+                    + "; a node cannot change its storage engine, so omit the option");
         }
     }
 

@@ -43,7 +43,7 @@ public final class TablesOwner {
             // The file is damaged; see below.
         }
         throw new IOException("file '" + NAME + "' in " + tables
-                + ", which names the cluster of the data, is corrupt, or of a later version; "
+                + ", which names the cluster of the data, is corrupt, or from a later release; "
                 + "if the data is this node's, remove it");
     }
 

@@ -49,7 +49,7 @@ public final class WrongTablesFolder implements WrongTablesArchive {
     private void refuseWithoutRoom(long before, long after) throws IOException {
         long left = freeBytes.getAsLong() - (after - before);
         if (left < LogConfig.DEFAULT.freeFloorBytes() + after)
-            throw new IOException("too little is free on the disk");
+            throw new IOException("not enough free disk space");
     }
 
     /// Returns the number of backups in the data folder.

@@ -79,7 +79,7 @@ final class StorageSampler {
             samples.gauge("bellwether_disk_used_bytes", "Size of the files in this directory.",
                     size(path), "folder", folder);
         } catch (IOException unreadable) {
-            log.debug("no figures of {}: {}", path, unreadable.toString());
+            log.debug("cannot measure the disk usage of {}: {}", path, unreadable.toString());
         }
     }
 

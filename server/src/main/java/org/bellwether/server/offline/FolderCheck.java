@@ -73,7 +73,7 @@ public final class FolderCheck {
     /// The end of a damaged log is unknown.
     private String describeLog() {
         if (!log.findings().isEmpty()) {
-            return "of the log %d entries can be read, %d bytes".formatted(log.entries(),
+            return "%d log entries can be read, %d bytes".formatted(log.entries(),
                     log.bytes());
         }
         long entries = log.last() - log.base();
@@ -160,11 +160,11 @@ public final class FolderCheck {
         if (!Files.exists(dir.resolve(JoinFiles.MEMBERSHIP))) return "";
         try {
             return new JoinFiles(dir).read(log.identity()) == null
-                    ? "; a file from its joining (seat) that does not list it"
-                    : "; a file from its joining (seat)";
+                    ? "; a join record (the file 'seat') that does not list it"
+                    : "; a join record (the file 'seat')";
         } catch (IOException | IllegalArgumentException damaged) {
             findings.add(JoinFiles.MEMBERSHIP + ": " + damaged.getMessage());
-            return "; a file from its joining (seat)";
+            return "; a join record (the file 'seat')";
         }
     }
 

@@ -80,7 +80,7 @@ final class DialHandler extends ByteToMessageDecoder {
             owner.duplicates().accepted(link.peer().id());
             link.onWelcome(context.channel(), security);
         } else {
-            link.reportError("it refuses us: " + LogSanitizer.printable(refusal));
+            link.reportError("it refuses this node: " + LogSanitizer.printable(refusal));
             if (reply.isRemoval()) owner.expelled(link.peer().id());
             owner.duplicates().refused(link.peer().id(), refusal);
             var _ = context.close();
@@ -120,7 +120,8 @@ final class DialHandler extends ByteToMessageDecoder {
         var root = LogSanitizer.unwrap(cause);
         // With TLS 1.3, the peer checks our certificate after this side has completed the handshake.
         if (!isDone && root instanceof SSLException)
-            link.reportError("it refuses our certificate: " + LogSanitizer.describeTls(root));
+            link.reportError(
+                    "it refuses this node's certificate: " + LogSanitizer.describeTls(root));
         isDone = true;
         if (!(root instanceof IOException)) link.reportError(LogSanitizer.describe(root));
         var _ = context.close();

@@ -105,7 +105,8 @@ final class IncomingLinks {
     String refusalOf(Hello hello) {
         var self = owner.settings().self();
         if (!hello.cluster().equals(self.cluster())) {
-            return "cluster " + hello.cluster() + "; this node is of cluster " + self.cluster();
+            return "cluster " + hello.cluster() + "; this node belongs to cluster "
+                    + self.cluster();
         }
         if (hello.format() != Hello.FORMAT && !hello.isRenewal()) {
             return "format version " + hello.format() + "; this node reads version " + Hello.FORMAT;

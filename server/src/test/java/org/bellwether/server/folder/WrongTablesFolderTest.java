@@ -84,7 +84,7 @@ class WrongTablesFolderTest {
         Files.delete(dir.resolve(WrongTablesFolder.NAME).resolve(only()));
         for (long before : new long[]{0, FLOOR - 1, FLOOR, FLOOR + 2 * size - 1}) {
             var refused = assertThrows(IOException.class, () -> keep(freeBeside(before)));
-            assertEquals("too little is free on the disk", refused.getMessage());
+            assertEquals("not enough free disk space", refused.getMessage());
             try (var files = Files.list(dir.resolve(WrongTablesFolder.NAME))) {
                 assertEquals(0, files.count());
             }

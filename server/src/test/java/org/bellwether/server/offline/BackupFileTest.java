@@ -148,7 +148,7 @@ class BackupFileTest {
             if (length == bytes.length) continue; // a whole backup
             Files.write(backup, Arrays.copyOf(snapshot, length));
             var damaged = assertThrows(IOException.class, () -> BackupFile.check(backup));
-            assertTrue(String.valueOf(damaged.getMessage()).matches(".*(truncated|cut short).*"),
+            assertTrue(String.valueOf(damaged.getMessage()).contains("truncated"),
                     damaged::getMessage);
         }
     }
@@ -226,14 +226,15 @@ class BackupFileTest {
         int origin = ByteBuffer.wrap(bytes).getInt(32);
         damaged(with(bytes, 32, origin + (1 << 20)), "offset " + bytes.length
                 + ": it ends within the 1048" + (576 + origin)
-                + " bytes that the header gives its origin: it is cut short, or that length is wrong");
+                + " bytes that the header gives its origin: it is truncated,"
+                + " or that length is wrong");
         damaged(with(bytes, 32, origin - 1), "offset 0: the header fails its checksum");
         // After the head there is only one block here.
         int block = 56 + origin + 4;
         damaged(with(bytes, block, 77_777), "offset " + bytes.length
-                + ": it ends within the 77777 bytes that a block says it has: it is cut short, or"
+                + ": it ends within the 77777 bytes that a block says it has: it is truncated, or"
                 + " that length is wrong");
-        damaged(Arrays.copyOf(bytes, 20), "offset 20: it is cut short");
+        damaged(Arrays.copyOf(bytes, 20), "offset 20: it is truncated");
     }
 
     private static byte[] with(byte[] bytes, int at, int number) {

@@ -211,7 +211,7 @@ class FolderCheckTest {
         Files.createDirectories(node.resolve("evidence"));
         Files.writeString(node.resolve("evidence").resolve("tables-1-1.backup"), "x");
         var sound = FolderCheck.run(node);
-        assertTrue(sound.summary().contains("; a file from its joining (seat)"), sound::toString);
+        assertTrue(sound.summary().contains("; a join record (the file 'seat')"), sound::toString);
         assertTrue(sound.summary().contains("evidence/: 1"), sound::toString);
         assertEquals(List.of(), sound.findings());
         var seat = Files.readAllBytes(node.resolve("seat"));

@@ -260,7 +260,7 @@ class NettyTransportTest extends TransportContract {
                 b.connect(a, b);
                 b.forget();
                 b.connect(a.member(), b.member(), dead);
-                b.awaitWarning("it refuses us: " + advice);
+                b.awaitWarning("it refuses this node: " + advice);
             }
             assertEquals(List.of("warning: " + advice),
                     a.seen().stream().filter(event -> event.startsWith("warning: ")).toList());
@@ -274,7 +274,7 @@ class NettyTransportTest extends TransportContract {
             var lost = new Member(TestNode.id(3), name, true, a.address(), a.address());
             a.connect(a.member(), b.member(), lost);
             b.connect(a.member(), b.member(), lost);
-            b.awaitWarning("it refuses us: a new node is replacing it");
+            b.awaitWarning("it refuses this node: a new node is replacing it");
             assertEquals(List.of(),
                     a.seen().stream().filter(event -> event.contains("bell remove")).toList());
         }
@@ -287,10 +287,12 @@ class NettyTransportTest extends TransportContract {
                 var b = new TestNode(loops, other, 2, 0, TestNode.LIMITS)) {
             a.connect(a, b);
             b.connect(a, b);
-            a.awaitWarning("No link to node n2 at " + b.address() + ": it refuses us: cluster "
-                    + TestNode.CLUSTER + "; this node is of cluster " + other);
+            a.awaitWarning(
+                    "No link to node n2 at " + b.address() + ": it refuses this node: cluster "
+                            + TestNode.CLUSTER + "; this node belongs to cluster " + other);
             b.awaitWarning("Refused a peer link from /127.0.0.1:");
-            b.awaitWarning("cluster " + TestNode.CLUSTER + "; this node is of cluster " + other);
+            b.awaitWarning(
+                    "cluster " + TestNode.CLUSTER + "; this node belongs to cluster " + other);
             assertEquals(0, a.count("connected 2") + b.count("connected 1"));
         }
     }

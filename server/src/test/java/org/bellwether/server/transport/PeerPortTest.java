@@ -75,7 +75,7 @@ class PeerPortTest {
         var you = TestNode.id(1);
         try (var node = new TestNode(loops, 1)) {
             node.expel(TestNode.id(4), node.member(), member(2));
-            assertEquals("cluster " + other + "; this node is of cluster " + TestNode.CLUSTER,
+            assertEquals("cluster " + other + "; this node belongs to cluster " + TestNode.CLUSTER,
                     greet(node, new Hello(1, 1, other, me, you, BACK)));
             assertEquals("protocol version 2; this node speaks version 1",
                     greet(node, new Hello(2, 1, TestNode.CLUSTER, me, you, BACK)));
@@ -343,7 +343,7 @@ class PeerPortTest {
             answerOnce(stranger, new byte[0]);
             node.awaitWarning("it closed the connection without an answer");
             answerOnce(stranger, HandshakeReply.refused("go\naway\u001b[1m").encode());
-            node.awaitWarning("it refuses us: go?away?[1m");
+            node.awaitWarning("it refuses this node: go?away?[1m");
             byte[] chatty = Arrays.copyOf(HandshakeReply.welcome().encode(), 100);
             answerOnce(stranger, chatty);
             node.awaitWarning("it sent data on a connection that it must only read");

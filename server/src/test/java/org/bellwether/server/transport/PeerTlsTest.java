@@ -109,8 +109,8 @@ class PeerTlsTest {
     void nodeOfAnotherAuthorityIsRefused() throws IOException {
         try (var one = node(1, OURS); var foreign = node(2, OTHER)) {
             link(one, foreign);
-            one.awaitWarning("the certificate is not of this cluster");
-            foreign.awaitWarning("the certificate is not of this cluster");
+            one.awaitWarning("the certificate does not belong to this cluster");
+            foreign.awaitWarning("the certificate does not belong to this cluster");
             assertNeverLinked(one, foreign);
         }
     }
@@ -120,7 +120,7 @@ class PeerTlsTest {
         try (var one = node(1, OURS); var impostor = impostor(2, 3)) {
             link(one, impostor);
             var refusal = "the certificate is not that of node " + impostor.id;
-            impostor.awaitWarning("it refuses us: " + refusal);
+            impostor.awaitWarning("it refuses this node: " + refusal);
             one.awaitWarning(impostor.address() + ": " + refusal);
             one.send(impostor.id, TestNode.say(1));
             assertEquals(0, impostor.count("1 says 1"));
@@ -191,7 +191,7 @@ class PeerTlsTest {
             tls(one).update(settings(true, OTHER), NOW);
             one.await("disconnected 2");
             holder.await("disconnected 1");
-            one.awaitWarning("the certificate is not of this cluster");
+            one.awaitWarning("the certificate does not belong to this cluster");
             assertEquals(1, one.count("connected 2"));
         }
     }

@@ -88,7 +88,7 @@ class SuccessorTest {
     void aNodeThatOnlyGetsACallFromASuccessorGoesOn_andSoDoesTheSuccessor() throws IOException {
         try (var old = node(OLD, 2); var copy = node(NEW, 3)) {
             dial(copy, old);
-            assertGoesOn(copy, "this node is of cluster " + OLD);
+            assertGoesOn(copy, "this node belongs to cluster " + OLD);
             assertGoesOn(old, "Refused a peer link");
         }
     }
@@ -97,7 +97,7 @@ class SuccessorTest {
     void anotherRecoveryOfTheSameClusterStopsNoNode() throws IOException {
         try (var ours = node(NEW, 1); var sibling = node(recovered(OLD), 2)) {
             dial(ours, sibling);
-            assertGoesOn(ours, "it refuses us: cluster " + NEW);
+            assertGoesOn(ours, "it refuses this node: cluster " + NEW);
         }
     }
 
@@ -106,7 +106,7 @@ class SuccessorTest {
         try (var ours = secured(node(OLD, 1), true, OURS);
                 var stranger = secured(node(NEW, 2), true, Certificates.createAuthority(NOW))) {
             dial(ours, stranger);
-            assertGoesOn(ours, "the certificate is not of this cluster");
+            assertGoesOn(ours, "the certificate does not belong to this cluster");
         }
         try (var ours = secured(node(OLD, 1), false, OURS); var plain = node(NEW, 2)) {
             dial(ours, plain);

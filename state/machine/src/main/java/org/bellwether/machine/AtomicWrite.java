@@ -162,7 +162,7 @@ final class AtomicWrite implements Draft {
             // Only one whose encoding is too large for the loop gets here.
             case Sequence _ -> applied(Result.Performed.NOTHING);
             case Command.Change _ ->
-                throw new IllegalArgumentException("not a command for the tables: " + command);
+                throw new IllegalArgumentException("not a command on stored data: " + command);
         };
     }
 
@@ -328,7 +328,7 @@ final class AtomicWrite implements Draft {
             if (interruption != null) throw interruption;
             isDiscarded = true;
             return new Outcome.Refused(
-                    new Refusal.Malformed("the program has failed: " + failed.getMessage()));
+                    new Refusal.Malformed("the script has failed: " + failed.getMessage()));
         }
         if (interruption != null) throw interruption;
         requireFits(output.length());

@@ -147,8 +147,14 @@ public final class CommandExecutor implements RunningWrite {
         return reader.answer(0, read);
     }
 
+    /// Returns the version of the rules in effect.
+    public int version() {
+        return version;
+    }
+
     /// Returns the refusal of a command that the rules in effect do not know; otherwise null.
-    public @Nullable Outcome refusalByVersion(Command command) {
+    @Nullable
+    Outcome refusalByVersion(Command command) {
         int needed = RulesVersion.neededBy(command);
         return needed > version
                 ? new Outcome.Refused(Machine.needsNewerRules(needed, version))

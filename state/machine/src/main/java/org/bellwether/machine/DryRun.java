@@ -111,7 +111,7 @@ public final class DryRun {
     ///
     /// @throws StorageException if the tables cannot be read
     public Run run(ProgramRunner runner, Bytes code) {
-        return run(runner, code, _ -> new Refusal.Malformed("this program may only read"));
+        return run(runner, code, _ -> new Refusal.Malformed("this script may only read"));
     }
 
     /// Like [#run(ProgramRunner, Bytes)], for a script whose writes stay in this dry run.
@@ -132,7 +132,7 @@ public final class DryRun {
         } catch (RuntimeException failed) {
             // The runner may have caught or wrapped it.
             if (draft.broken != null) throw draft.broken;
-            refusal = new Refusal.Malformed("the program has failed: " + failed.getMessage());
+            refusal = new Refusal.Malformed("the script has failed: " + failed.getMessage());
         }
         draft.discard();
         return new Run(new Outcome.Refused(refusal), draft.steps, draft.isInterrupted);
@@ -185,7 +185,7 @@ public final class DryRun {
         }
 
         private Refusal tooManySteps() {
-            return new Refusal.OverLimit("program", steps, Limits.PROGRAM_STEPS_MAX, "steps");
+            return new Refusal.OverLimit("script", steps, Limits.PROGRAM_STEPS_MAX, "steps");
         }
 
         /// Returns why a script that has ended with this output must be refused, or null.

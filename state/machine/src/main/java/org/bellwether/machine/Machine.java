@@ -140,9 +140,9 @@ public final class Machine implements ChangeFeed {
 
     /// Returns the refusal for a command that needs a newer version of the rules.
     public static Refusal needsNewerRules(int needed, int version) {
-        return new Refusal.Conflict("this needs version " + needed + " of the cluster's rules, and "
-                + "version " + version + " is in effect: once every node runs the new program, "
-                + "`bell upgrade` changes that");
+        return new Refusal.Conflict("this needs cluster version " + needed + ", but version "
+                + version + " is in effect; run `bell upgrade` once every node runs the new"
+                + " binary");
     }
 
     /// Applies one entry; the state changes atomically. Returns its [RunningEntry#outcomes].
@@ -553,8 +553,9 @@ public final class Machine implements ChangeFeed {
 
     static void requireKnown(int version, int versionMax) {
         if (version <= versionMax) return;
-        throw new IllegalStateException("the cluster's state machine is at version " + version
-                + "; this program knows versions up to " + versionMax + ": use a newer one");
+        throw new IllegalStateException("the cluster version is " + version
+                + ", but this binary supports versions up to " + versionMax
+                + "; start a newer binary");
     }
 
     private void requireNext(long index) {

@@ -85,7 +85,7 @@ public final class RedisCommands implements CallTable {
             throw new IllegalArgumentException("no command on keys is named " + arguments.text(0));
         if (command.handled() == null) {
             throw new IllegalArgumentException(arguments.text(0)
-                    + " is no call: use a record of Command or Read, such as Command.Put");
+                    + " is not a call: use a record of Command or Read, such as Command.Put");
         }
         return new StoreCall(command.call(), arguments.allBytes(), isResp3);
     }

@@ -210,7 +210,7 @@ class LargeResultsTest {
         for (int i = 0; i < RESULTS; i++)
             write(List.of(copy(i)));
         var failed = assertThrows(ExecutionException.class, () -> restart(HEAP_BYTES));
-        assertTrue(String.valueOf(failed.getMessage()).contains("need a larger heap"),
+        assertTrue(String.valueOf(failed.getMessage()).contains("needs a larger heap"),
                 failed::toString);
         assertEquals(List.of(), cluster.nodes());
     }

@@ -86,7 +86,7 @@ final class Chunks {
 
     private int next() {
         if (count == countMax) {
-            throw new StorageException("tables in memory hold at most "
+            throw new StorageException("--storage memory holds at most "
                     + ((long) countMax * BYTES >> 30) + " GiB of keys and short values");
         }
         if (count == chunks.length) {

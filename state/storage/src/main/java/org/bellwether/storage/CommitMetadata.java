@@ -23,7 +23,7 @@ public record CommitMetadata(long appliedIndex, Revision revision, int version,
 
     public CommitMetadata {
         if (appliedIndex < 0) throw new IllegalArgumentException("applied index " + appliedIndex);
-        if (version < 1) throw new IllegalArgumentException("state machine version " + version);
+        if (version < 1) throw new IllegalArgumentException("cluster version " + version);
         if (stamp.hasDate() != hasDate(version))
             throw new IllegalArgumentException("version " + version + " with " + stamp);
     }

@@ -33,7 +33,7 @@ record HeapShare(long writeBytes, long congestedBytes, long commitBytes) {
 
     static StorageException tooSmallFor(long bytes) {
         return new StorageException(
-                ("tables in memory of more than %d MB need a larger heap, for example with"
+                ("more than %d MB of data in memory needs a larger heap, for example with"
                         + " --memory-limit %dm, or JDK_JAVA_OPTIONS=-Xmx%dm")
                         .formatted(bytes >> 20, bytes >> 18, bytes >> 19));
     }

@@ -328,7 +328,7 @@ public final class MemoryStorage implements Storage {
         restoredBytes = bytes;
         if (bytes > 0 && heldBytes + bytes >= share.commitBytes()) {
             throw new StorageFullException(
-                    "not enough memory for new tables in addition to the current ones of "
+                    "not enough memory for a new copy of the data in addition to the current "
                             + (heldBytes >> 20) + " MB");
         }
     }

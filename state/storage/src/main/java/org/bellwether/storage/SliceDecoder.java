@@ -84,7 +84,7 @@ public final class SliceDecoder {
     /// Checks that the last row is complete.
     public void end() {
         if (unfinished != null) {
-            throw new IllegalArgumentException("cut short: %d bytes are there of a value of %d"
+            throw new IllegalArgumentException("truncated: %d bytes are there of a value of %d"
                     .formatted(valueAt, unfinished.valueBytes));
         }
     }

@@ -23,9 +23,10 @@ final class TableFile {
         try {
             disk.replace(NAME, file -> write(file, view, origin));
         } catch (Disk.DiskFullException full) {
-            throw new StorageFullException("no space to save the tables", full);
+            throw new StorageFullException("no space to save the data to disk", full);
         } catch (IOException failed) {
-            throw new StorageException("cannot save the tables: " + failed.getMessage(), failed);
+            throw new StorageException("cannot save the data to disk: " + failed.getMessage(),
+                    failed);
         }
     }
 
@@ -52,7 +53,8 @@ final class TableFile {
                 return TableFormat.read(source(file), visitor);
             }
         } catch (IOException failed) {
-            throw new StorageException("cannot read the tables: " + failed.getMessage(), failed);
+            throw new StorageException("cannot read the stored data: " + failed.getMessage(),
+                    failed);
         } catch (StorageDamagedException damaged) {
             throw new StorageDamagedException("file " + NAME + ", " + damaged.getMessage(),
                     damaged);

@@ -122,7 +122,7 @@ public final class TableFormat {
                     said.keys()));
         }
         if (!found.equals(said))
-            throw damaged(reader.offset, "the checksum of the rows does not match the header");
+            throw damaged(reader.offset, "the checksum of the data does not match the header");
         return head;
     }
 
@@ -144,11 +144,11 @@ public final class TableFormat {
         Head head() throws IOException {
             var fixed = next(FIXED_BYTES);
             if (ByteBuffer.wrap(fixed).getInt(0) != MAGIC)
-                throw damaged(0, "this is not a file with saved tables");
+                throw damaged(0, "this is not a data file of Bellwether");
             int version = ByteBuffer.wrap(fixed).getInt(4);
             if (version != VERSION && version != DATED_VERSION) {
                 throw new StorageException("offset 4: format version " + version
-                        + "; this program reads versions up to " + DATED_VERSION);
+                        + "; this binary reads versions up to " + DATED_VERSION);
             }
             boolean dated = version == DATED_VERSION;
             var bytes = next(numbersBytes(dated));
@@ -203,13 +203,13 @@ public final class TableFormat {
         }
 
         private byte[] next(int count) throws IOException {
-            return next(count, "it is cut short");
+            return next(count, "it is truncated");
         }
 
         /// Reads a block whose length comes from the data and may be wrong.
         private byte[] nextOfLength(int count, String by) throws IOException {
             return next(count, "it ends within the " + count + " bytes that " + by
-                    + ": it is cut short, or that length is wrong");
+                    + ": it is truncated, or that length is wrong");
         }
 
         private byte[] next(int count, String otherwise) throws IOException {

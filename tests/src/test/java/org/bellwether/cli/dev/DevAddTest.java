@@ -53,7 +53,7 @@ class DevAddTest {
             assertFalse(Files.exists(dir.resolve(DevAddCommand.REQUEST)));
 
             BellProcess.signal(pid(dir, 2), "KILL");
-            dev.awaitLine("n2 is gone");
+            dev.awaitLine("n2 exited with code");
             expect(Exit.OK, 0, "dev", "restart", "n2", "--dir", dir.toString());
             dev.signal("TERM");
             dev.awaitExit();

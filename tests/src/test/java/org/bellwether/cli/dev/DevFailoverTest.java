@@ -44,7 +44,8 @@ class DevFailoverTest {
             var said = Typed.run(Exit.OK, "dev", "failover", "--kills", "2", "--dir", folder);
             assertTrue(said.matches(
                     "(?s).*added +(\\d{4,})\ndone +\\1\nlost +0\n.*errors +0\n.*"), said);
-            assertTrue(dev.lines().stream().filter(line -> line.contains("is gone")).count() >= 2);
+            assertTrue(dev.lines().stream().filter(line -> line.contains("exited with code"))
+                    .count() >= 2);
             try (var client = new Jedis("127.0.0.1", ports, Await.TIMEOUT_MILLIS)) {
                 assertEquals(Set.of("queue:mail"), client.keys("*"));
                 assertEquals(Map.of(SETTING, "queue:"), client.configGet(SETTING));

@@ -244,7 +244,7 @@ class BackupTest {
             assertTrue(command.text().contains("No space left on device"), command::text);
             assertTrue(command.text().contains("the backup " + backup + " is not corrupt"),
                     command::text);
-            assertFalse(command.text().contains("not a whole backup"), command::text);
+            assertFalse(command.text().contains("incomplete backup"), command::text);
         }
         Typed.run(Exit.OK, restore);
     }

@@ -54,7 +54,7 @@ class DevTest {
             int number = Integer.parseInt(leader.substring(1));
             long killed = pid(dir, number);
             BellProcess.signal(killed, "KILL");
-            dev.awaitLine(leader + " is gone");
+            dev.awaitLine(leader + " exited with code");
             dev.awaitLine("leader: ");
             assertEquals("hello", expect(Exit.OK, "get", "greeting"));
 

@@ -54,7 +54,7 @@ class StatusTest {
         var answer = cluster(MEMBER.formatted("n1", true, 0)).replace("\"term\"",
                 "\"rules\":{\"version\":%d,\"newest\":4,\"upgrade_at\":%s},\"term\"");
         var said = say(answer.formatted(3, "null"));
-        assertTrue(said.contains("rules: version 3 of 4; `bell upgrade`"), said);
+        assertTrue(said.contains("cluster version 3 of 4; `bell upgrade`"), said);
         assertFalse(said.contains("it happens at"), said);
         said = say(answer.formatted(3, 1_800_000_000_123L));
         assertTrue(said.contains("or it happens at 2027-01-15T08:00:00Z"), said);

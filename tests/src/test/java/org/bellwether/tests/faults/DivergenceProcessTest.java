@@ -38,7 +38,7 @@ class DivergenceProcessTest {
             }
             cluster.awaitReady(3);
             var said = Typed.run(Exit.OK, "events", "--node", cluster.http(3).toString());
-            assertTrue(said.contains("the difference came with the entries 1 to"), said);
+            assertTrue(said.contains("they diverged in entries 1 to"), said);
             var same = Typed.run(Exit.OK, "verify", "--node", cluster.http(1).toString());
             assertTrue(same.contains("3 nodes have the same data"), same);
             try (var kept = Files.list(cluster.folder(3).resolve("evidence"))) {

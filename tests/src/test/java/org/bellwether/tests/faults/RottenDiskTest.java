@@ -88,7 +88,7 @@ class RottenDiskTest {
             int told = readAll();
             assertTrue(told > 0, "the node read damaged data without an error");
             assertEquals(Exit.HALTED, node.awaitExit(), node::text);
-            expectReason(node, "cannot read from the tables: Corruption, ", ".sst");
+            expectReason(node, "cannot read the stored data: Corruption, ", ".sst");
             assertTrue(node.text().contains("join again with an empty data directory"), node::text);
         }
     }

@@ -107,7 +107,7 @@ public final class ApplicationCluster implements AutoCloseable {
     /// Returns whether a node has logged a write over a limit. Some libraries hide that error.
     boolean hasRefusedWrite() {
         return cluster.nodes().stream().filter(cluster::isRunning)
-                .anyMatch(node -> cluster.text(node).contains("a limit has refused a write"));
+                .anyMatch(node -> cluster.text(node).contains("refused a write from"));
     }
 
     /// Returns when the other nodes have a new leader.

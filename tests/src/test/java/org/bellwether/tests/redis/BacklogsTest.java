@@ -198,7 +198,7 @@ class BacklogsTest {
                 long waiting = length(store, queue, 0);
                 Await.within(LONGEST_SCRIPTS, () -> "the worker", () -> {
                     assertTrue(worker.isAlive(), "the worker has ended");
-                    assertFalse(cluster.hasRefusedWrite(), "a limit has refused a write");
+                    assertFalse(cluster.hasRefusedWrite(), "refused a write from");
                     return condition.getAsBoolean()
                             || Math.abs(
                                     length(store, queue, waiting) - waiting) >= JOBS_AFTER_FAILOVER;

@@ -133,7 +133,7 @@ class ReleasedDataTest {
         try (var _ = Server.start(config, Assertions::fail);
                 var redis = new Jedis(resp.host(), resp.port(), Await.TIMEOUT_MILLIS)) {
             Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http.toString())
-                    .contains("version " + RulesVersion.NEWEST + " of the rules is in effect"));
+                    .contains("cluster version " + RulesVersion.NEWEST + " is in effect"));
             checkStrings(redis);
             if (release == OldRelease.FIRST) {
                 checkDurations(redis);

@@ -335,7 +335,7 @@ class RollingUpgradeTest {
 
     private void upgrade() {
         Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http(1))
-                .equals("version " + RulesVersion.NEWEST + " of the rules is in effect"));
+                .equals("cluster version " + RulesVersion.NEWEST + " is in effect"));
     }
 
     /// Returns the password.

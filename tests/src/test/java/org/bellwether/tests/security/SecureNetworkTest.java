@@ -149,8 +149,8 @@ class SecureNetworkTest {
         var other = serve(3, "bell serve --new --dir " + dir.resolve("other") + " --listen "
                 + Machines.address(3));
         var otherLine = other.awaitLine("    " + SecurityOptions.TOKEN);
-        awaitText("the certificate is not of this cluster", node(1));
-        assertContains("cannot prove that it is of this cluster", machines.run(Exit.USAGE, 4,
+        awaitText("the certificate does not belong to this cluster", node(1));
+        assertContains("cannot prove that it belongs to this cluster", machines.run(Exit.USAGE, 4,
                 otherLine.replace(Machines.address(3), Machines.address(1))));
         awaitAnswer("revision", 1, "/v1/kv/secret", "-X PUT -d ours");
         machines.run(Exit.NO, 3,
@@ -181,7 +181,7 @@ class SecureNetworkTest {
                         + "/node.token)\" https://" + Machines.address(1) + ":7401/v1/cluster"));
         assertContains("cannot prove", machines.run(Exit.USAGE, 4, joinLine));
         var returned = serve(3, "bell serve --dir " + stolen);
-        awaitText("the certificate is not of this cluster", returned);
+        awaitText("the certificate does not belong to this cluster", returned);
         awaitAnswer("revision", 1, "/v1/kv/later", "-X PUT -d secret");
         assertFalse(curl(1, "/v1/cluster", "").contains("\"n3\""));
 
@@ -244,7 +244,7 @@ class SecureNetworkTest {
                     + Machines.address(4) + ":7501");
             awaitText(
                     Machines.address(4)
-                            + ":7501: TLS failed: the certificate is not of this cluster",
+                            + ":7501: TLS failed: the certificate does not belong to this cluster",
                     node(1));
             awaitAnswer("revision", 1, "/v1/kv/k", "-X PUT -d secret");
             assertContains("cannot prove", machines.run(Exit.USAGE, 4,

@@ -25,7 +25,7 @@ class StoppedSecureNodeTest {
             var secure = machines.start(1, "bell serve --new --listen " + Machines.address(1));
             secure.awaitLine("serving n1 on https://");
             machines.start(1, "bell serve --new --dir " + dir.resolve("open")).awaitLine("serving");
-            assertContains("TLS and a login are required", machines.run(Exit.OK, 1, STATUS));
+            assertContains("TLS and authentication are required", machines.run(Exit.OK, 1, STATUS));
             secure.close();
 
             var said = machines.run(Exit.OK, 1, STATUS);

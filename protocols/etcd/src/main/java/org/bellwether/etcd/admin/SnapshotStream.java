@@ -43,7 +43,9 @@ final class SnapshotStream {
             if (backup == null) {
                 var refusal = node.store().backupRefusal();
                 throw RpcError.Code.UNAVAILABLE
-                        .error(refusal == null ? "this node begins no backup now" : refusal.what());
+                        .error(refusal == null
+                                ? "this node cannot start a backup now; retry, or use another node"
+                                : refusal.what());
             }
             rpc.onEnd(backup::close);
             new SnapshotStream(rpc, backup, node.header(backup.revision())).readPart();

@@ -205,7 +205,8 @@ public final class EtcdImport {
         } finally {
             if (fences && !hasEnded)
                 reporter.say(
-                        "if the import is unfinished, `etcdctl alarm disarm` lets the source go on");
+                        "if the import is unfinished, `etcdctl alarm disarm` lets"
+                                + " the source accept writes again");
         }
         reporter.say(
                 "the cluster has revision " + writer.position() + " of the source, and takes writes"

@@ -219,7 +219,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
         } catch (RpcError error) {
             fail(error);
         } catch (RuntimeException bug) {
-            log.error("a call of an etcd client has failed", bug);
+            log.error("a request from an etcd client has failed", bug);
             fail(RpcError.Code.INTERNAL.error("the request has failed; the node's log says why"));
         }
     }

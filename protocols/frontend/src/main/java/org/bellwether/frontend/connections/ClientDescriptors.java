@@ -71,7 +71,7 @@ public final class ClientDescriptors {
     /// Explains the limit.
     @Override
     public String toString() {
-        return "all clients have %d connections, and the process may open %d files (ulimit -n), of which the node needs %d"
+        return "all clients have %d connections, and the process may open %d files (ulimit -n), of which the node needs %d; raise that limit"
                 .formatted(used, processMax, own(processMax));
     }
 }

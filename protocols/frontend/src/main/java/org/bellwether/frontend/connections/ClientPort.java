@@ -236,7 +236,8 @@ public final class ClientPort<C extends ClientConnection> {
         if (descriptors.isUsedUp(connections.size())) {
             log.warn("refused {} connections of {}: {}", unloggedRefusals, clients, descriptors);
         } else {
-            log.warn("refused {} connections of {}: {} are open, and the limit is {}",
+            log.warn("refused {} connections of {}: {} are open, and the limit is {};"
+                    + " check the clients for a connection leak",
                     unloggedRefusals, clients, connections.size(), connectionsMax);
         }
         unloggedRefusals = 0;

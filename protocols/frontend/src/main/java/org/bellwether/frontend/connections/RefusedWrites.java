@@ -23,7 +23,8 @@ public final class RefusedWrites {
     /// @param excess names the limit; it must not contain text of the client
     public void add(String excess) {
         count++;
-        lines.warn("a limit has refused a write of {} ({} since the start): {}", clients, count,
+        lines.warn("refused a write from {} that exceeds a limit ({} since the start): {}."
+                + " Split the request, or see the limits in docs/guarantees.md", clients, count,
                 excess);
     }
 

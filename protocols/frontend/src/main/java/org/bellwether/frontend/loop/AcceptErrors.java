@@ -39,7 +39,7 @@ final class AcceptErrors extends ChannelInboundHandlerAdapter {
             log.debug("a connection closed before it was accepted: {}", cause.toString());
             return;
         }
-        warnings.warn("cannot accept connections at {}, and tries again every second: {}",
+        warnings.warn("cannot accept connections at {}, retrying every second: {}",
                 ctx.channel().localAddress(), why);
         if (ctx.channel().config().isAutoRead()) pause(ctx.channel());
     }

@@ -17,7 +17,7 @@ public record JoinToken(String fingerprint, String secret) {
         var parts = FORM.matcher(text.strip());
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "this is not a token for joining; `bell invite` prints one, which begins with bw1.");
+                    "this is not a join token; `bell invite` prints one, which begins with bw1.");
         }
         return new JoinToken(parts.group(1), parts.group(2));
     }

@@ -13,7 +13,7 @@ public record Rule(Permission permission, Bytes prefix) {
     public Rule {
         Objects.requireNonNull(permission, "right");
         if (prefix.length() > 0 && !permission.hasPrefix())
-            throw new IllegalArgumentException("the right " + permission + " has no prefix");
+            throw new IllegalArgumentException("the permission " + permission + " has no prefix");
     }
 
     /// Whether this rule gives the permission for every name that starts with `name`.

@@ -41,7 +41,7 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         }
         if (invitations.size() > Invitation.MAX) {
             throw new IllegalArgumentException(invitations.size()
-                    + " invitations; a cluster has at most " + Invitation.MAX);
+                    + " join tokens; a cluster has at most " + Invitation.MAX);
         }
     }
 
@@ -178,7 +178,7 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
             case DETAILED_ACL -> user.withAcl(new AclRules(user.rules(), readCommands(in),
                     in.list(5, "patterns", () -> new GlobRule(readPermission(in), in.bytes())),
                     in.list(3, "commands", () -> new CommandRule(in.bool(), in.text()))));
-            default -> throw new IllegalArgumentException("rules of an unknown form");
+            default -> throw new IllegalArgumentException("ACL rules of an unknown form");
         };
     }
 
@@ -240,6 +240,6 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         int code = in.u8();
         for (var permission : Permission.values())
             if (code(permission) == code) return permission;
-        throw new IllegalArgumentException("no right has code " + code);
+        throw new IllegalArgumentException("no permission has code " + code);
     }
 }

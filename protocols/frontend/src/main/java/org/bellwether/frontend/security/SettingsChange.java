@@ -70,7 +70,7 @@ public final class SettingsChange {
             var settings = SecuritySettings.of(before);
             if (settings == null) {
                 refuse(new Refusal.Conflict("this cluster has no users and no certificates yet;"
-                        + " `bell secure` makes them"));
+                        + " `bell secure` creates them"));
                 return;
             }
             var changed = change.apply(settings);

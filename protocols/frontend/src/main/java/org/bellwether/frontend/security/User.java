@@ -30,7 +30,7 @@ public record User(String name, boolean enabled, List<PasswordHash> passwords, L
         requireAtMost(RULES_MAX, rules.size(), "rules");
         if (acl != null) {
             requireAtMost(RULES_MAX, acl.patterns().size() + acl.globs().size(), "rules");
-            requireAtMost(CommandRule.MAX, acl.commandRules().size(), "rules about commands");
+            requireAtMost(CommandRule.MAX, acl.commandRules().size(), "ACL rules about commands");
             if (!rules.equals(acl.permissions()))
                 throw new IllegalArgumentException("the permissions differ from the ACL rules");
         }

@@ -174,7 +174,7 @@ public final class UserStore implements KeyValueStore {
     @Override
     public @Nullable Backup backup() {
         if (!access().isAdmin())
-            throw new IllegalStateException("a backup for a client without the right for it");
+            throw new IllegalStateException("a backup for a client without permission");
         var backup = store.backup();
         if (security.settings() != null) {
             record("backup", backup == null ? "" : "revision " + backup.revision(),

@@ -119,7 +119,7 @@ public final class Certificates {
                     .equals(decode(present.certificate()).getSubjectX500Principal()))
                 throw new IllegalArgumentException("the current CA has the same name");
         } catch (GeneralSecurityException garbled) {
-            throw new IllegalArgumentException("the certificate is garbled", garbled);
+            throw new IllegalArgumentException("the certificate is malformed", garbled);
         }
     }
 

@@ -9,7 +9,7 @@ public final class ForeignCertificateException extends CertificateException {
     private static final long serialVersionUID = 1;
 
     ForeignCertificateException() {
-        super("the certificate is not of this cluster");
+        super("the certificate does not belong to this cluster");
     }
 
     /// Whether this is the reason for a failed handshake.

@@ -37,7 +37,9 @@ public final class BackupRoutes {
         var backup = exchange.store().backup();
         if (backup == null) {
             var refusal = store.backupRefusal();
-            var why = refusal == null ? "this node begins no backup now" : refusal.what();
+            var why = refusal == null
+                    ? "this node cannot start a backup now; retry, or use another node"
+                    : refusal.what();
             exchange.answer(refusal != null && refusal.cause() == Busy.NOT_READY
                     ? ProblemResponse.notReady(why)
                     : ProblemResponse.busy(why + "; nothing happened"));

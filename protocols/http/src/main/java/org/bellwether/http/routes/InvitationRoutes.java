@@ -116,7 +116,7 @@ public final class InvitationRoutes {
             exchange.answer(SecurityRoutes.notSecure());
         } else if (settings.invitations().stream().noneMatch(each -> each.id().equals(id))) {
             exchange.answer(ProblemResponse.of(HttpResponseStatus.NOT_FOUND, "no_such_invitation",
-                    "there is no invitation '" + Bytes.utf8(id) + "'"));
+                    "there is no join token '" + Bytes.utf8(id) + "'"));
         } else {
             SecurityRoutes.change(exchange, timeout,
                     before -> before.withInvitations(before.invitations().stream()

@@ -30,7 +30,7 @@ import org.bellwether.http.exchange.Routes;
 
 /// Adds a new node to the cluster, for administrators and for nodes that have the secret of an [Invitation].
 public final class JoinRoute {
-    private static final String REFUSED = "the token for joining is unknown, expired or used;"
+    private static final String REFUSED = "the join token is unknown, expired or used;"
             + " `bell invite` prints a new one";
 
     private final KeyValueStore store;

@@ -81,7 +81,7 @@ public final class KeyStatisticsRoutes {
             return;
         if (observers == OBSERVERS_MAX) {
             exchange.answer(
-                    ProblemResponse.busy(OBSERVERS_MAX + " counts of busy keys are running"));
+                    ProblemResponse.busy(OBSERVERS_MAX + " searches for hot keys are running"));
             return;
         }
         var keys = new BusiestKeys();

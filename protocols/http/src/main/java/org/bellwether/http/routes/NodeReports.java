@@ -45,7 +45,8 @@ public record NodeReports(KeyValueStore store, NodeForwarder forwarder, Routes r
         forwarder.forward(
                 exchange, new NodeForwarder.Errand(member, exchange.target().path() + query, name,
                         () -> ProblemResponse
-                                .notReady(name + " runs a version without this report")),
+                                .notReady(
+                                        name + " runs a release without this report; upgrade it")),
                 TIMEOUT.plus(work));
         return true;
     }

@@ -82,7 +82,7 @@ public final class RoleRoutes {
             public void accept(Outcome outcome) {
                 exchange.answer(outcome instanceof Outcome.Applied && isWithin(store.node(), lagMax)
                         ? ok("ready\n")
-                        : ProblemResponse.notReady("this node does not show all writes older than "
+                        : ProblemResponse.notReady("this node may lack writes older than "
                                 + lagMax.toMillis() + " ms"));
             }
 

@@ -76,7 +76,7 @@ public final class SecurityRoutes {
 
     static Reply notSecure() {
         return ProblemResponse.of(HttpResponseStatus.CONFLICT, "conflict",
-                "this cluster has no users and no certificates yet; `bell secure` makes them");
+                "this cluster has no users and no certificates yet; `bell secure` creates them");
     }
 
     private static Reply conflict(String why) {

@@ -309,7 +309,7 @@ final class AclCommands {
         var settings = request.session().server().security().settings();
         if (settings == null) {
             throw new CommandError("ERR this cluster has no users and no certificates yet;"
-                    + " `bell secure` makes them");
+                    + " `bell secure` creates them");
         }
         var setting = new SetUser(request);
         if (setting.name.matches("(?s).*[\\s\\x00].*"))

@@ -190,7 +190,8 @@ final class Transaction implements ReplyFormat {
                     new Part.Immediate(answer, queued.arguments());
                 case Action.Exclusive(var _, var inTransaction) -> new Part.Immediate(
                         Objects.requireNonNull(inTransaction), queued.arguments());
-                case Action.RunsScript _ -> throw new IllegalStateException("no program");
+                case Action.RunsScript _ ->
+                    throw new IllegalStateException("a script in a plain transaction");
             };
         } catch (CommandError refused) {
             // Redis would perform the command, so the others must not run without it.

@@ -62,7 +62,7 @@ public final class NodeNotices {
                 if (topic.code == code) receiver.accept(from, in);
             });
         } catch (RuntimeException broken) {
-            log.error("cannot handle a notice of another node", broken);
+            log.error("cannot handle a message from another node", broken);
         }
     }
 

@@ -72,13 +72,14 @@ record ScriptInput(Options options, String user, List<WatchedKey> watches, List<
         int format = in.u8();
         if (format != FORMAT) {
             throw new IllegalArgumentException(
-                    "a program of version " + format + "; this node runs version " + FORMAT);
+                    "a script request of format version " + format + "; this binary reads version "
+                            + FORMAT);
         }
         var input = new ScriptInput(Options.of(in.u8()), in.text(),
                 in.list(13, "watched keys",
                         () -> new WatchedKey(in.u8(), ItemFields.readWatch(in))),
                 in.list(14, "commands", () -> readCall(in)), in.isAtEnd() ? null : in.bytes());
-        in.end("the program");
+        in.end("the script request");
         return input;
     }
 

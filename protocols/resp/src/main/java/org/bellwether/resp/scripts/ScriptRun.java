@@ -392,7 +392,7 @@ final class ScriptRun implements ScriptContext {
             throw new ScriptStoppedException("ERR a read cannot list keys on this node");
         if (page == null) {
             throw CommandError.unsupported(NOT_ALLOWED
-                    + ": scripts cannot list keys before version 5 of the cluster's rules");
+                    + ": scripts cannot list keys before cluster version 5; see `bell upgrade`");
         }
         return page;
     }

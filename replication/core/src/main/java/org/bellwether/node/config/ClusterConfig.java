@@ -38,7 +38,7 @@ public record ClusterConfig(Duration tick, Duration heartbeat, Duration election
         require(deadAfter.compareTo(Limits.DEAD_AFTER_MAX) <= 0,
                 "dead-after must be " + Limits.DEAD_AFTER_MAX.toDays() + " days at most");
         require(diskTimeout.compareTo(electionTimeout) > 0,
-                "disk-patience must be longer than the election timeout");
+                "the disk timeout must be longer than the election timeout");
     }
 
     public ClusterConfig withDeadAfter(Duration silence) {

@@ -74,13 +74,13 @@ public final class EventLog {
                                         : ", to replace node " + member.replaces()));
             }
             if (member.voter() && (old == null || !old.voter())) {
-                add(Kind.NODE_PROMOTED, member.id(), at, isNew, member.name() + " has a vote");
+                add(Kind.NODE_PROMOTED, member.id(), at, isNew, member.name() + " is now a voter");
             }
             if (old != null) addMemberChange(old, member, at, isNew);
         }
         if (before.votersTarget() != now.votersTarget()) {
             add(Kind.VOTERS_TARGET_CHANGED, null, at, isNew,
-                    "the cluster now wants " + now.votersTarget() + " voters instead of "
+                    "the target is now " + now.votersTarget() + " voters instead of "
                             + before.votersTarget());
         }
         if (before.leaseReads() != now.leaseReads()) {

@@ -133,7 +133,8 @@ final class ClusterViewBuilder {
         warnings.addAll(
                 PlacementWarnings.of(peers.stream().map(ClusterView.Peer::member).toList()));
         if (undecided)
-            warnings.add("the voters' data differs, and no majority agrees: see the events");
+            warnings.add("the voters' data differs, and no majority agrees:"
+                    + " see `bell events` and `bell verify`");
         for (var peer : peers) {
             // In the order of the enum, because the order of the set may differ.
             for (var trouble : ClusterView.Trouble.values()) {

@@ -71,7 +71,7 @@ final class LeaderRelief {
                 .ifPresent(next -> {
                     attemptNanos.addLast(nowNanos);
                     events.add(Kind.NODE_TROUBLED, self, raft.term(), Leadership.nameOf(raft, self)
-                            + " hands leadership over to " + next.name() + ", because " + reason);
+                            + " transfers leadership to " + next.name() + ", because " + reason);
                     context.handle(new Event.Transfer(next.id()));
                 });
     }

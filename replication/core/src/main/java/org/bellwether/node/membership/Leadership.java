@@ -83,13 +83,13 @@ public final class Leadership {
             request.answer(done());
             return;
         }
-        log.info("handing leadership over, because a client or a preferred leader asks for it");
+        log.info("transferring leadership, because a client or a preferred leader asks for it");
         handOver(to, request.deadlineNanos, end -> request.answer(switch (end) {
             case DONE -> done();
             case NO_TARGET -> new Outcome.Refused(
                     new Refusal.Conflict("no such voter is reachable"));
             case OTHER_ELECTED -> new Outcome.Refused(
-                    new Refusal.Conflict("another node was elected than the requested one"));
+                    new Refusal.Conflict("a node other than the requested one was elected"));
             case UNKNOWN -> new Outcome.Unknown("the other node did not take over in time");
         }));
     }

@@ -116,7 +116,7 @@ public final class MembershipChanges {
             var next = planner.nextLeader(raft);
             if (next == null) return;
             heartbeatsUntilHandover = HANDOVER_RETRY_HEARTBEATS;
-            log.info("handing leadership over to {}, because this node is to lose its vote",
+            log.info("transferring leadership to {}, because this node is to lose its vote",
                     Leadership.nameOf(raft, next));
             context.handle(new Event.Transfer(next));
         }

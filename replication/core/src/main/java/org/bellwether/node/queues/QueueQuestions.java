@@ -36,7 +36,7 @@ final class QueueQuestions {
             done.accept(new QueueReport.Unavailable("this node knows no leader"));
         } else if (parts.state().machine().version() < RulesVersion.V5) {
             done.accept(new QueueReport.Unavailable("the cluster's upgrade is not finished: once"
-                    + " every node runs the new program, run `bell upgrade`"));
+                    + " every node runs the new binary, run `bell upgrade`"));
         } else if (!raft.leads() && !parts.isUpgraded()) {
             done.accept(new QueueReport.Unavailable(
                     "until `bell upgrade`, only the leader shows queues, if it runs the new binary"));

@@ -213,7 +213,8 @@ public final class Divergence {
         if (undecided && !before) {
             events.add(Kind.STATE_UNDECIDED, null, checksum.at(), true,
                     "the voters' data differs as of entry " + checksum.at().index()
-                            + ", and no majority agrees: nothing is repaired");
+                            + ", and no majority agrees: nothing is repaired;"
+                            + " `bell verify` shows the differences");
         }
         var differing = quorum.differingNodes(checksum);
         for (var node : differing) {
@@ -270,8 +271,8 @@ public final class Divergence {
     private void suspectDifference(MarkerChecksum own, TableChecksum correct) {
         long from = agreed == null ? 1 : agreed.index() + 1;
         suspect(new Suspicion("this node's data differs from the majority's as of entry "
-                + own.at().index() + ", and are being replaced", false), own.at(),
-                "the data of this node has %s, that of the majority %s: the difference came with the entries %d to %d"
+                + own.at().index() + ", and is being replaced", false), own.at(),
+                "this node's data has %s, and the majority's %s: they diverged in entries %d to %d"
                         .formatted(own.checksum(), correct, from, own.at().index()));
     }
 
@@ -287,8 +288,8 @@ public final class Divergence {
         if (suspicion != null || fetch.isUnderWay() || reapplying) return;
         suspect(new Suspicion("this node's data is corrupt, and is"
                 + " being replaced", true), Position.NONE,
-                "the rows of this node have %s, which is not the checksum of what was written into them"
-                        .formatted(found));
+                "this node's stored data is corrupt: it has " + found
+                        + ", which differs from what was written. Check its disk and memory");
     }
 
     private void archiveTables(Suspicion why) {

@@ -33,7 +33,7 @@ final class SlowReads {
     /// A small node gives a read less time. The [Machine] limits the memory that the read holds.
     private static final int HEAP_BYTES_PER_STEP = 24;
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
-            "this node has not finished the long read in time");
+            "this node has not finished the slow read in time");
 
     private final SnapshotStorage storage;
     private final Machine machine;

@@ -251,7 +251,7 @@ final class SnapshotFetch {
 
     private void finish(Transfer now) {
         var head = now.head;
-        if (head == null) throw new IllegalStateException("slices came before the head");
+        if (head == null) throw new IllegalStateException("its data arrived before its header");
         now.finishing = true;
         background.run(() -> {
             var restore = now.restore;

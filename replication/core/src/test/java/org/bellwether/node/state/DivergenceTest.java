@@ -89,7 +89,7 @@ class DivergenceTest {
             var found = wrong.events(Kind.STATE_DIVERGED).getFirst();
             assertEquals(wrong.self.id(), found.node());
             assertTrue(found.index() > 50, found::toString);
-            assertTrue(found.text().contains("the difference came with the entries"), found::text);
+            assertTrue(found.text().contains("they diverged in entries"), found::text);
             assertTrue(wrong.events(Kind.EVIDENCE_KEPT).getFirst().text().contains("a place"));
             var seen = cluster.leader().events(Kind.STATE_DIVERGED).getFirst();
             assertEquals(wrong.self.id(), seen.node());

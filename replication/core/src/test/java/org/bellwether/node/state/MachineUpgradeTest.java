@@ -107,7 +107,7 @@ public class MachineUpgradeTest {
             cluster.machineVersion = RulesVersion.NEWEST;
             var refused = assertThrows(ExecutionException.class,
                     () -> cluster.start(downgraded.self));
-            assertTrue(String.valueOf(refused.getMessage()).contains("use a newer one"),
+            assertTrue(String.valueOf(refused.getMessage()).contains("start a newer binary"),
                     refused::getMessage);
         }
     }

@@ -4,7 +4,7 @@ package org.bellwether.redis.dump;
 /// Redis ignores.
 public enum RdbOmission {
     FIELD_DATES("hashes-without-dates", "the fields of %d hashes do not expire in this file;"
-            + " --for redis-7.4 or --for valkey-9 keeps their dates"), //
+            + " --for redis-7.4 or --for valkey-9 keeps their TTLs"), //
     LIBRARIES("omitted-libraries",
             "the file lacks %d libraries of functions; --for redis-7.0 keeps them"), //
     MESSAGES("streams-without-messages", "in this file, %d streams do not remember the messages"

@@ -158,7 +158,7 @@ public final class StringSetCommands {
     private static void setByDigest(Invocation call) {
         var options = new Options(call);
         if (options.digestAt == 0)
-            throw new CommandError("ERR this SET is no call: use Command.Put");
+            throw new CommandError("ERR this SET is not a call: use Command.Put");
         var expiry = Objects.requireNonNullElse(options.expiry.expiry("set"), Expiry.NEVER);
         var key = call.key(1);
         var old = StringValue.find(call, key);
@@ -177,7 +177,7 @@ public final class StringSetCommands {
 
     private static void deleteByDigest(Invocation call) {
         if (call.count() != 4 || !Digests.isCondition(call, 2))
-            throw new CommandError("ERR this DELEX is no call: use Command.Delete");
+            throw new CommandError("ERR this DELEX is not a call: use Command.Delete");
         var value = StringValue.find(call, call.key(1));
         boolean deletes = value != null && Digests.holds(call, 2, value);
         if (deletes && call.keys().delete(call.key(1)))

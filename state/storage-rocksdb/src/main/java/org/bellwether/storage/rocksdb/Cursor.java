@@ -42,7 +42,7 @@ final class Cursor<K, V> implements Merged.Source<K, V> {
         try {
             rows.status();
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot read from the tables", failed);
+            throw RocksFailures.translate("cannot read the stored data", failed);
         }
         key = null;
     }

@@ -119,7 +119,7 @@ final class Database {
             }
         } catch (RocksDBException failed) {
             abandon(opened);
-            throw RocksFailures.translate("cannot open the tables in " + place.path(), failed);
+            throw RocksFailures.translate("cannot open the stored data in " + place.path(), failed);
         } catch (StorageException refused) {
             abandon(opened);
             throw refused;
@@ -183,7 +183,7 @@ final class Database {
             slowDiskDetector.record(ended - begun, ended);
             return row == null ? null : LargeRows.read(db, ofParts, () -> key, row);
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot read from the tables", failed);
+            throw RocksFailures.translate("cannot read the stored data", failed);
         }
     }
 
@@ -419,7 +419,7 @@ final class Database {
         var parts = new LargeRows();
         parts.add(new Change(key, null, row));
         if (!FileBatch.ingest(parts::copyParts, db, place.path(), options))
-            throw new StorageFullException("cannot restore a long value: no space left");
+            throw new StorageFullException("cannot restore a large value: no space left");
     }
 
     boolean isCongested() {
@@ -470,7 +470,7 @@ final class Database {
                     db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"),
                     Long.parseLong(db.getProperty("rocksdb.num-files-at-level0")));
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot read the statistics of the tables", failed);
+            throw RocksFailures.translate("cannot read the storage engine's statistics", failed);
         }
     }
 
@@ -480,7 +480,7 @@ final class Database {
         try (var wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
             db.flush(wait);
         } catch (RocksDBException failed) {
-            throw health.failed("cannot flush the tables", failed);
+            throw health.failed("cannot flush the stored data to disk", failed);
         }
     }
 
@@ -498,7 +498,7 @@ final class Database {
             batch.put(Rows.metadataKey(), Rows.metadata(metadata));
             write(batch, metadata);
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot take over the restored tables", failed);
+            throw RocksFailures.translate("cannot switch to the restored data", failed);
         }
         origin = from;
         this.metadata = metadata;

@@ -43,7 +43,7 @@ final class DatabaseHealth {
     void requireWorking() {
         var why = broken;
         if (why == null) return;
-        var told = "the tables have failed: " + why.getMessage();
+        var told = "the storage engine has failed: " + why.getMessage();
         throw why instanceof StorageDamagedException
                 ? new StorageDamagedException(told, why)
                 : new StorageException(told, why);
@@ -86,7 +86,7 @@ final class DatabaseHealth {
             behind = db.getLongProperty("rocksdb.num-immutable-mem-table") >= config.memtablesMax()
                     || config.compacts() && isCompactionBehind();
         } catch (RocksDBException failed) {
-            throw failed("cannot check the state of the tables", failed);
+            throw failed("cannot check the state of the storage engine", failed);
         }
     }
 
@@ -106,7 +106,7 @@ final class DatabaseHealth {
             db.write(writing, nothing);
             full = false;
         } catch (RocksDBException refused) {
-            throw failed("cannot write to the tables", refused);
+            throw failed("cannot write to the storage engine", refused);
         }
     }
 

@@ -87,11 +87,11 @@ final class LargeRows {
                 var part = partKey(prefix, at / PART_BYTES);
                 int length = Math.min(PART_BYTES, value.length - at);
                 if (db.get(reading, part, buffer) != length)
-                    throw new StorageDamagedException("a part of a long row is missing");
+                    throw new StorageDamagedException("a part of a large value is missing");
                 System.arraycopy(buffer, 0, value, at, length);
             }
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot read from the tables", failed);
+            throw RocksFailures.translate("cannot read the stored data", failed);
         }
         return withValue(Rows.value(row, 1 + Integer.BYTES, row.length), Bytes.wrap(value));
     }

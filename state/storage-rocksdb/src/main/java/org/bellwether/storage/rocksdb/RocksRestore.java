@@ -114,7 +114,7 @@ final class RocksRestore implements Restore {
         try {
             Folders.delete(folder.resolve(PARTS)); // emptied: its files have moved
         } catch (IOException failed) {
-            throw RocksFailures.translate("cannot tidy up " + folder, failed);
+            throw RocksFailures.translate("cannot clean up " + folder, failed);
         }
         finished = true;
     }
@@ -125,7 +125,7 @@ final class RocksRestore implements Restore {
             reader.open(path);
             reader.verifyChecksum();
         } catch (RocksDBException bad) {
-            var failure = RocksFailures.translate("the restored tables cannot be read back", bad);
+            var failure = RocksFailures.translate("the restored data cannot be read back", bad);
             throw new StorageDamagedException(String.valueOf(failure.getMessage()), bad);
         }
     }

@@ -118,7 +118,7 @@ final class RocksView implements View {
             var row = database.db().get(reading, Rows.key(key));
             return row == null ? null : LargeRows.read(database.db(), reading, () -> key, row);
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot read from the tables", failed);
+            throw RocksFailures.translate("cannot read the stored data", failed);
         } finally {
             references.release();
         }

@@ -157,7 +157,7 @@ final class Rows {
         if (at == behind) throw new StorageDamagedException("an empty row for a " + what);
         if (bytes[at] != version) {
             throw new StorageException("a " + what + " of version " + bytes[at]
-                    + " in the tables; this program knows version " + version);
+                    + " in the stored data; this binary reads version " + version);
         }
         return ByteBuffer.wrap(bytes, at + 1, behind - at - 1);
     }

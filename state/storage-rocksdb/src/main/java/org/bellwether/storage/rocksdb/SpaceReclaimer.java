@@ -109,7 +109,7 @@ final class SpaceReclaimer {
                     || db.getLongProperty("rocksdb.compaction-pending") > 0
                     || db.getLongProperty("rocksdb.num-running-compactions") > 0;
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot read the statistics of the tables", failed);
+            throw RocksFailures.translate("cannot read the storage engine's statistics", failed);
         }
     }
 

@@ -34,7 +34,7 @@ public final class StateCopy {
             copy(from.state(from.active()), copy.state(number));
             copy.activate(number);
         } catch (IOException failed) {
-            throw RocksFailures.translate("cannot copy the tables in " + tables, failed);
+            throw RocksFailures.translate("cannot copy the stored data in " + tables, failed);
         }
     }
 
@@ -79,7 +79,8 @@ public final class StateCopy {
         long free = to.toFile().getUsableSpace();
         if (free < bytes) {
             throw new StorageFullException("this file system has no hard links: a copy of the"
-                    + " tables takes %d MB, and %d MB are free".formatted(bytes >> 20, free >> 20));
+                    + " stored data takes %d MB, and %d MB are free".formatted(bytes >> 20,
+                            free >> 20));
         }
     }
 }

@@ -47,7 +47,7 @@ final class TablesFolder implements AutoCloseable {
         try {
             this.disk = new FolderDisk(folder);
         } catch (IOException failed) {
-            throw RocksFailures.translate("cannot open the tables", failed);
+            throw RocksFailures.translate("cannot open the stored data", failed);
         }
         this.folder = disk.path();
         try {
@@ -66,8 +66,9 @@ final class TablesFolder implements AutoCloseable {
         newest = states.isEmpty() ? 0 : states.getLast();
         if (!Files.exists(folder.resolve(ACTIVE))) {
             if (!states.isEmpty()) {
-                throw new StorageDamagedException(folder + " has tables, but no file '" + ACTIVE
-                        + "' to say which of them is current");
+                throw new StorageDamagedException(
+                        folder + " has stored data, but no file '" + ACTIVE
+                                + "' to say which copy is current");
             }
             disk.deleteUnfinished(ACTIVE);
             activate(0);
@@ -77,7 +78,8 @@ final class TablesFolder implements AutoCloseable {
         disk.syncNames();
         active = parse(Files.readAllBytes(folder.resolve(ACTIVE)));
         if (active != 0 && !states.contains(active)) {
-            throw new StorageDamagedException("the tables " + state(active) + " are missing");
+            throw new StorageDamagedException(
+                    "the stored data in " + state(active) + " is missing");
         }
     }
 
@@ -89,8 +91,8 @@ final class TablesFolder implements AutoCloseable {
             throw damaged();
         }
         if (Integer.parseInt(parts.group(1)) != VERSION) {
-            throw new StorageException("the tables in " + folder + " have format version "
-                    + parts.group(1) + "; this program knows version " + VERSION);
+            throw new StorageException("the stored data in " + folder + " has format version "
+                    + parts.group(1) + "; this binary reads version " + VERSION);
         }
         if (parts.group(2) == null || !text.equals(content(Long.parseLong(parts.group(2))))) {
             throw damaged();
@@ -186,7 +188,7 @@ final class TablesFolder implements AutoCloseable {
                 if (number != active) remove(number);
             }
         } catch (IOException failed) {
-            throw RocksFailures.translate("cannot tidy up " + folder, failed);
+            throw RocksFailures.translate("cannot clean up " + folder, failed);
         }
     }
 

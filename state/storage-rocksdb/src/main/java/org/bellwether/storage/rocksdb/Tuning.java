@@ -127,7 +127,7 @@ final class Tuning implements AutoCloseable {
         try (var space = new SstFileManager(Env.getDefault())) {
             options.setSstFileManager(space);
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot prepare the tables", failed);
+            throw RocksFailures.translate("cannot configure the storage engine", failed);
         }
     }
 

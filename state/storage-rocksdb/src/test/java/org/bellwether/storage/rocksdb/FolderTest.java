@@ -111,7 +111,7 @@ class FolderTest {
         var active = folder.resolve("active");
         var good = Files.readString(active);
         Files.writeString(active, "bellwether tables\nversion 2\nwhatever comes then");
-        assertRefused("have format version 2; this program knows version 1");
+        assertRefused("has format version 2; this binary reads version 1");
         Files.writeString(active, good);
         assertGood();
     }
@@ -137,7 +137,7 @@ class FolderTest {
     void missingActiveFileIsRefused() throws IOException {
         make();
         Files.delete(folder.resolve("active"));
-        assertRefused("has tables, but no file 'active'");
+        assertRefused("has stored data, but no file 'active'");
         assertEquals(1, states(folder).size(), "nothing was removed");
     }
 
@@ -145,9 +145,9 @@ class FolderTest {
     void missingTablesAreRefused() throws IOException {
         make();
         Folders.delete(folder.resolve(states(folder).getFirst()));
-        assertRefused("are missing");
+        assertRefused("is missing");
         Files.createDirectory(folder.resolve("state-%020d".formatted(1)));
-        assertRefused("cannot open the tables");
+        assertRefused("cannot open the stored data");
     }
 
     @Test
