@@ -314,7 +314,7 @@ public final class Server implements AutoCloseable {
         try {
             folder.recordReason(why);
         } catch (IOException | IllegalArgumentException broken) {
-            log.warn("cannot note in the data directory why this node has stopped: {}",
+            log.warn("cannot record in the data directory why this node has stopped: {}",
                     broken.toString());
         }
     }

@@ -49,7 +49,8 @@ record JoinCheck(Path dir, List<Address> contacts, boolean hasToken, boolean may
     }
 
     private String describe(FolderCluster cluster, String other) {
-        return "%s holds cluster %s, but %s is of another cluster%s".formatted(dir, cluster.id(),
+        return "%s holds cluster %s, but %s belongs to another cluster%s".formatted(dir,
+                cluster.id(),
                 other, ADVICE);
     }
 

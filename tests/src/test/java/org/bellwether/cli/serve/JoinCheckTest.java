@@ -82,7 +82,7 @@ class JoinCheckTest {
         create(isContactSecure, contact);
         nodes.start(contact);
         var refusal = assertThrows(StartException.class, () -> start(false)).getMessage();
-        assertTrue(refusal.contains(contact.http() + " is of another cluster")
+        assertTrue(refusal.contains(contact.http() + " belongs to another cluster")
                 && refusal.contains("empty the directory"), refusal);
     }
 
@@ -91,7 +91,7 @@ class JoinCheckTest {
             throws StartException {
         create(false, self);
         assertTrue(assertThrows(StartException.class, () -> start(true)).getMessage()
-                .contains("the token is of another cluster"));
+                .contains("the token belongs to another cluster"));
         start(false);
         assertTrue(awaitWarning().startsWith("--join has no effect"));
     }
@@ -139,7 +139,7 @@ class JoinCheckTest {
                 "--http", self.http().toString(), "--peer", self.peer().toString());
         nodes.start(contact);
         start(false);
-        assertTrue(awaitWarning().contains(contact.http() + " is of another cluster"));
+        assertTrue(awaitWarning().contains(contact.http() + " belongs to another cluster"));
     }
 
     @Test
@@ -149,10 +149,10 @@ class JoinCheckTest {
         create(false, contact);
         nodes.start(contact);
         try (var _ = start(false)) {
-            assertTrue(awaitWarning().contains(contact.http() + " is of another cluster"));
+            assertTrue(awaitWarning().contains(contact.http() + " belongs to another cluster"));
         }
         ClusterRecovery.recover(self.dir(), StorageKind.MEMORY);
         start(false);
-        assertTrue(awaitWarning().contains(contact.http() + " is of another cluster"));
+        assertTrue(awaitWarning().contains(contact.http() + " belongs to another cluster"));
     }
 }

@@ -11,6 +11,6 @@ public final class DamagedObjectException extends IOException {
 
     DamagedObjectException(String object, Exception cause) {
         super(object + " is corrupt: "
-                + (cause instanceof EOFException ? "it is cut short" : cause.getMessage()), cause);
+                + (cause instanceof EOFException ? "it is truncated" : cause.getMessage()), cause);
     }
 }

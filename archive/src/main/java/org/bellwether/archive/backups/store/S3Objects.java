@@ -95,7 +95,7 @@ final class S3Objects implements ObjectStore {
             var bytes = answer.asByteArrayUnsafe();
             var announced = answer.response().contentLength();
             if (announced != null && announced != bytes.length)
-                throw new UncheckedIOException(new EOFException("the answer is cut short"));
+                throw new UncheckedIOException(new EOFException("the answer is truncated"));
             return bytes;
         } catch (S3Exception refused) {
             if (refused.statusCode() == RANGE_NOT_SATISFIABLE) return new byte[0];

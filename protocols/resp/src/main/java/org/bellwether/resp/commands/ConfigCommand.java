@@ -186,8 +186,8 @@ final class ConfigCommand {
                 throw new CommandError(failed(setting.word(),
                         Capability.CLUSTER_SETTINGS.isIn(node.store())
                                 ? "it cannot be changed inside a transaction"
-                                : "this needs version " + Capability.versionWith(setting)
-                                        + " of the cluster's rules; see `bell upgrade`"));
+                                : "this needs cluster version " + Capability.versionWith(setting)
+                                        + "; see `bell upgrade`"));
             }
         });
         node.setLocally(edit);
