@@ -469,7 +469,7 @@
             <!-- MarkSweepDeadRatio: some tests measure the heap, so a collection must leave no dead objects. -->
             <!-- election.millis: a stalled machine must not depose the leader of nodes in the
                  test's own process. -->
-            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dbellwether.password.rounds=1000 -Dbellwether.test.election.millis=15000 ${tests.segments} ${tests.compiler} ${tests.leaks}</argLine>
+            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dbellwether.password.rounds=1000 -Dbellwether.test.election.millis=15000 -Dbellwether.test.checks=true ${tests.segments} ${tests.compiler} ${tests.leaks}</argLine>
             <environmentVariables>
               <PATH>${tests.path}</PATH>
             </environmentVariables>

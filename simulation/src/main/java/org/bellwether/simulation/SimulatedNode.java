@@ -22,6 +22,7 @@ import org.bellwether.node.Node;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.loop.BrokenInvariantException;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
@@ -332,7 +333,8 @@ final class SimulatedNode {
         boolean noRoom = disks.log().threwWhileFull(why)
                 && Arrays.stream(why.getStackTrace()).map(StackTraceElement::getMethodName)
                         .anyMatch(Set.of("restart", "open")::contains);
-        if (!disks.haveFailed() && !impatient && !noRoom)
+        boolean isExcused = disks.haveFailed() || impatient || noRoom;
+        if (!isExcused || why instanceof BrokenInvariantException)
             world.violated("n" + (index + 1) + " stopped without a reason: "
                     + FailureText.describe(why));
         world.after(0, () -> crash(false));

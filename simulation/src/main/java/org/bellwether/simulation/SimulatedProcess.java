@@ -17,6 +17,7 @@ import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
@@ -92,7 +93,8 @@ final class SimulatedProcess {
                 LegacyRules.ALL,
                 new ReplaceableParts(wiring.raftFactory(), wiring.checksumQuorums().get(),
                         wiring.leases().get(), wiring.orders().get(), wiring.safeguards().get(),
-                        wiring.redelivery(), wiring.voters(), SimulationPlan.slicing(dice))));
+                        wiring.redelivery(), wiring.voters(), SimulationPlan.slicing(dice),
+                        stopNode -> new InvariantChecks(!wiring.blind(), stopNode))));
     }
 
     void start() {

@@ -15,6 +15,7 @@ import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
@@ -30,10 +31,11 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     /// Returns waits that get their ticks from the loop, as long as it runs.
     Waits start(IoEventLoop loop, Machine machine) {
         var config = ClusterConfig.DEFAULT;
+        var checks = InvariantChecks.ofProcess(_ -> {});
         var waits = new Waits(new WaitParts(self, this, new ThreadLoop(loop), machine, config,
                 store.limits(),
-                new SentRequests(self, config, Limits.DEFAULT, new UnknownOutcomes(), 1),
-                () -> false, _ -> {}));
+                new SentRequests(self, config, Limits.DEFAULT, new UnknownOutcomes(), checks, 1),
+                () -> false, _ -> {}, checks));
         var _ = loop.scheduleAtFixedRate(waits::onTick, 0, config.tick().toMillis(),
                 TimeUnit.MILLISECONDS);
         return waits;

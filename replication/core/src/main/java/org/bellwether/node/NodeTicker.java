@@ -61,11 +61,19 @@ final class NodeTicker {
             tickParts();
             return;
         }
+        if (wiring.checks.areAllOn()) checkInvariants();
         // A probe that followed Raft's heartbeat would wait for it, and take another round trip.
         if (wiring.reads.probeFreshness()) wiring.reads.requestConfirmation();
         tickParts();
         heartbeat();
         beginInterval();
+    }
+
+    /// Recounts what the parts hold. No request is between two of them when a tick begins.
+    private void checkInvariants() {
+        wiring.writes.checkInvariants();
+        wiring.waits.checkInvariants();
+        wiring.redelivery.checkInvariants();
     }
 
     /// A leader sleeps until Raft's next heartbeat, so that its status leaves in the same packet.

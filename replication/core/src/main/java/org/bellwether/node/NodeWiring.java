@@ -27,6 +27,7 @@ import org.bellwether.node.log.LogApplier;
 import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.loop.GuardedLoop;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderPreference;
@@ -72,6 +73,7 @@ final class NodeWiring {
 
     final NodeContext context = new Context();
     final Loop loop;
+    final InvariantChecks checks;
     final TickTimer timer;
     final MemoryAccount memory;
     final MemberHeaps heaps;
@@ -112,6 +114,7 @@ final class NodeWiring {
         this.settings = parts.settings();
         this.node = node;
         this.loop = new GuardedLoop(parts.platform().loop(), node::halt);
+        this.checks = parts.replaceable().checks().apply(node::halt);
         this.timer = new TickTimer(loop, settings.cluster().tick());
         var platform = parts.platform().withLoop(loop);
         var self = settings.self();
@@ -146,7 +149,7 @@ final class NodeWiring {
         this.disk = new DiskWatch(settings.cluster(), logWriter, local.storage(), cluster);
 
         // Writes and reads, and what drives them.
-        var sent = new SentRequests(self, settings.cluster(), limits, unknown,
+        var sent = new SentRequests(self, settings.cluster(), limits, unknown, checks,
                 platform.firstRequestId());
         this.queues = new QueueMonitor(new QueueParts(limits, platform, local, context,
                 cycles::callsWaitingFor, cycles::popExceededLimit, timer::wake));
@@ -174,7 +177,7 @@ final class NodeWiring {
                 cycles::store);
         this.waits = new Waits(
                 new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
-                        limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait));
+                        limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait, checks));
         this.progress = new QuorumProgress(parts, this);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events, node);
         this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context, events,
@@ -302,6 +305,11 @@ final class NodeWiring {
         @Override
         public MemoryAccount memory() {
             return memory;
+        }
+
+        @Override
+        public InvariantChecks checks() {
+            return checks;
         }
 
         @Override

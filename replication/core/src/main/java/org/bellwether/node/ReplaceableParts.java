@@ -1,6 +1,9 @@
 package org.bellwether.node;
 
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bellwether.node.config.Slicing;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.redelivery.RedeliveryRules;
@@ -18,12 +21,14 @@ import org.bellwether.node.writes.WriteSafeguards;
 /// @param redelivery     decides which popped elements return
 /// @param voters         decides which members should vote
 /// @param slicing        divides slow entries
+/// @param checks         creates the checks, given the means to stop the node
 public record ReplaceableParts(RaftFactory raftFactory, ChecksumQuorum checksumQuorum, Lease lease,
         WriteOrder writeOrder, WriteSafeguards safeguards, RedeliveryRules redelivery,
-        VoterRules voters, Slicing slicing) {
+        VoterRules voters, Slicing slicing,
+        Function<Consumer<Throwable>, InvariantChecks> checks) {
     public static ReplaceableParts standard() {
         return new ReplaceableParts(RaftFactory.STANDARD, new ChecksumQuorum(), new Lease(),
                 new WriteOrder(), new WriteSafeguards(), new RedeliveryRules(), new VoterRules(),
-                Slicing.STANDARD);
+                Slicing.STANDARD, InvariantChecks::ofProcess);
     }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.node.loop.NoBrokenInvariants;
 
 /// A `bell` process and its output, standard output and error together.
 public final class BellProcess implements AutoCloseable {
@@ -89,6 +90,7 @@ public final class BellProcess implements AutoCloseable {
     private void read() {
         try (var in = process.inputReader(UTF_8)) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
+                NoBrokenInvariants.inspect(line);
                 synchronized (lines) {
                     lines.add(line);
                 }

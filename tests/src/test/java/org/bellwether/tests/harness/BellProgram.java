@@ -48,7 +48,7 @@ public final class BellProgram {
 
     private static final List<String> QUICK = List.of("-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC", "-Xmx256m", "--enable-native-access=ALL-UNNAMED",
-            "-Dbellwether.password.rounds=1000",
+            "-Dbellwether.password.rounds=1000", "-Dbellwether.test.checks=true",
             // As in `./bell`. Otherwise Netty generates native calls and loads the Flight Recorder at every start.
             "--sun-misc-unsafe-memory-access=allow", "-Dio.netty.jfr.enabled=false",
             // Recorded profiles would make the JVM compile more than a short process needs.

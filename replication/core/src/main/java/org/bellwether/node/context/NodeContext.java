@@ -7,6 +7,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.memory.MemoryAccount;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
@@ -60,6 +61,8 @@ public interface NodeContext {
     boolean awaitsReplies();
 
     MemoryAccount memory();
+
+    InvariantChecks checks();
 
     ProgramRunner scriptRunner();
 

@@ -1,4 +1,4 @@
-/// The event loop, as a node sees it.
+/// The event loop, as a node sees it, and the failures on it that stop the node.
 @NullMarked
 package org.bellwether.node.loop;
 

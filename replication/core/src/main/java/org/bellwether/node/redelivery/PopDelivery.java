@@ -63,9 +63,10 @@ public final class PopDelivery implements TrackedPop {
         return state;
     }
 
+    /// A wrong move would lose or repeat a job, so it also stops a node in production.
     void moveTo(State next) {
         if (!next.mayFollow(state))
-            throw new IllegalStateException("a pop cannot go from " + state + " to " + next);
+            owner.checks().fail("the delivery of a job went from " + state + " to " + next);
         if (tag != CeleryMessages.NO_TAG && (next == State.CONFIRMING || next == State.GIVEN_UP))
             owner.records().forget(tag, this, next == State.GIVEN_UP && state != State.RUNNING);
         state = next;

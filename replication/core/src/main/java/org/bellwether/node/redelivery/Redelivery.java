@@ -23,6 +23,7 @@ import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.keyspace.KeptTotals;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.redelivery.PopDelivery.State;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
@@ -181,6 +182,10 @@ public final class Redelivery implements PopTracker {
         return known.size() >= Limits.KEPT_POPS_MAX / 2 || kept.bytes() >= keptBytesMax / 2;
     }
 
+    InvariantChecks checks() {
+        return parts.context().checks();
+    }
+
     Machine machine() {
         return parts.machine();
     }
@@ -315,6 +320,33 @@ public final class Redelivery implements PopTracker {
             failures.forgetMembers();
         } else {
             failures.observe(parts.node().get(), parts.cluster().get());
+        }
+    }
+
+    /// Checks that each open pop waits in the place for its state, and is safe from the sweep.
+    public void checkInvariants() {
+        checkPops(sent, State.SENT);
+        checkPops(inDoubt, State.IN_DOUBT);
+        checkPops(toConfirm, State.CONFIRMING);
+        checks().expect(known.size() <= Limits.KEPT_POPS_MAX, "the open pops exceed their limit");
+        checks().expect(batchesInFlight >= 0 && batchesInFlight <= BATCHES_IN_FLIGHT_MAX,
+                "the count of running confirmations is out of range");
+        checks().expect(kept.pops() > 0 ? kept.bytes() >= 0 : kept.equals(KeptTotals.NONE),
+                "the bytes of the kept pops do not match their number");
+    }
+
+    private void checkPops(Iterable<PopDelivery> pops, State state) {
+        var checks = checks();
+        boolean haveTimers = state != State.CONFIRMING;
+        long lastNanos = Long.MIN_VALUE;
+        for (var pop : pops) {
+            checks.expect(pop.state() == state, "a pop waits in the place for another state");
+            checks.expect(known.contains(pop.id), "an open pop could return to its queue");
+            checks.expect(pop.recipient.sent.contains(pop) == haveTimers,
+                    "a connection and its node disagree about an open pop");
+            checks.expect(!haveTimers || pop.sentNanos >= lastNanos,
+                    "the timers of pops are out of order");
+            lastNanos = pop.sentNanos;
         }
     }
 

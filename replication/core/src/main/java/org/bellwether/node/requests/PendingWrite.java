@@ -60,6 +60,11 @@ public final class PendingWrite extends PendingCall {
         return new PendingWrite(this, wasInDoubt);
     }
 
+    /// Whether a receipt has proved that this unanswered write is committed.
+    public boolean hasRun() {
+        return fallback != null;
+    }
+
     /// Sets the task that runs when this attempt is answered, or replaced by the next one.
     public void onEnd(Runnable task) {
         onEnd = task;

@@ -10,6 +10,7 @@ import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
@@ -18,6 +19,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.UnknownOutcomes.Cause;
 import org.bellwether.raft.Position;
 import org.bellwether.transport.PeerMessage;
@@ -42,6 +44,7 @@ public final class SentRequests {
     private final ClusterConfig config;
     private final int acceptanceTicksMax;
     private final UnknownOutcomes unknown;
+    private final InvariantChecks checks;
     private final long firstId;
     private final SequencedMap<Long, SentForward> forwards = new LinkedHashMap<>();
     private final Map<Long, SentAcceptance> acceptances = new LinkedHashMap<>();
@@ -55,13 +58,14 @@ public final class SentRequests {
 
     /// @param firstId far from all IDs that this node has used before a restart
     public SentRequests(NodeId self, ClusterConfig config, Limits limits, UnknownOutcomes unknown,
-            long firstId) {
+            InvariantChecks checks, long firstId) {
         this.self = self;
         this.config = config;
         this.acceptanceTicksMax = config.ticks(
                 config.electionTimeout().plusMillis(limits.timeoutMillisMax()));
 
         this.unknown = unknown;
+        this.checks = checks;
         this.firstId = firstId;
         this.lastId = firstId;
     }
@@ -78,8 +82,15 @@ public final class SentRequests {
     // Forwards.
 
     public void add(SentForward forward) {
+        checks.expect(forward.id == lastId, "forwards are not in the order of their IDs");
         forward.startTick = ticks;
-        forwards.put(forward.id, forward);
+        var earlier = forwards.put(forward.id, forward);
+        checks.require(earlier == null, "two batches of forwarded writes have the same ID");
+    }
+
+    /// Returns all writes of the forwards for which a caller still waits.
+    public Stream<PendingWrite> forwardedWrites() {
+        return forwards.values().stream().flatMap(forward -> forward.callers.stream());
     }
 
     /// Asks the leader to drop the writes that are cancelled, such as the pop of a worker that has
@@ -156,6 +167,10 @@ public final class SentRequests {
         acceptances.put(acceptance.id, acceptance);
     }
 
+    public int acceptanceCount() {
+        return acceptances.size();
+    }
+
     public void removeAcceptance(long call) {
         acceptances.remove(call);
     }
@@ -186,6 +201,8 @@ public final class SentRequests {
         if (!run.isOfAcceptance()) runWrites.add(run.request(), run.last());
         SentRequest request = (run.isOfAcceptance() ? acceptances : forwards).get(run.request());
         if (request == null) return;
+        checks.expect(applied.term() == request.leader.term(),
+                "a request was committed outside the term for which it was sent");
         if (request instanceof SentForward forward) {
             for (int i = run.first(); i <= run.last(); i++)
                 runWrites.add(forward, i);

@@ -194,6 +194,10 @@ final class LeaderSessions {
         return (long) REPORT_HEARTBEATS * parts.heartbeatTicks();
     }
 
+    void checkInvariants() {
+        queues.checkInvariants();
+    }
+
     /// Ends the term. Running calls still get their outcomes.
     void close() {
         for (var node : List.copyOf(sessions.keySet()))

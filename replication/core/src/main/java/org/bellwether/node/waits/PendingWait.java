@@ -58,6 +58,6 @@ abstract sealed class PendingWait implements Wait permits PendingPop, WaitingRea
     }
 
     void answerEmpty() {
-        answer(registry.empty());
+        answer(registry.emptyReplyTo(this));
     }
 }

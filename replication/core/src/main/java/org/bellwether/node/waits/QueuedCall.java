@@ -3,6 +3,7 @@ package org.bellwether.node.waits;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitRequest;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,26 @@ final class QueuedCall implements Comparable<QueuedCall> {
         /// The call waits for the acceptances of older calls on the same key.
         ACCEPTED,
         /// The call is a write that has no outcome yet.
-        RUNNING
+        RUNNING,
+        /// The call has left the queues, and holds no memory.
+        REMOVED;
+
+        /// The description of the package has the reason for each transition.
+        boolean mayFollow(State before) {
+            return switch (this) {
+                case ARRIVED -> before == SUSPENDED || before == WITHDRAWN || before == ACCEPTED
+                        || before == RUNNING;
+                case WAITING -> before == ARRIVED;
+                case SUSPENDED, OFFERED -> before == WAITING;
+                case WITHDRAWN, ACCEPTED -> before == OFFERED;
+                case RUNNING -> before == ACCEPTED;
+                case REMOVED -> before != REMOVED;
+            };
+        }
+
+        boolean hasReservation() {
+            return this == OFFERED || this == ACCEPTED || this == RUNNING;
+        }
     }
 
     final SessionFromNode session;
@@ -34,7 +54,7 @@ final class QueuedCall implements Comparable<QueuedCall> {
     final WaitPlace place;
     /// Orders calls with equal places.
     private final long serial;
-    State state = State.ARRIVED;
+    private State state = State.ARRIVED;
     /// Whether the call has never waited. Then all its keys count, and a key of the wrong type is an error.
     boolean isNew;
     /// Whether the call has accepted early, without an offer, and the leader has not replied.
@@ -64,6 +84,16 @@ final class QueuedCall implements Comparable<QueuedCall> {
         this.place = place;
         this.serial = serial;
         this.isNew = enter.place() == null;
+    }
+
+    State state() {
+        return state;
+    }
+
+    void moveTo(State next, InvariantChecks checks) {
+        if (checks.areAllOn() && !next.mayFollow(state))
+            checks.fail("a blocked command went from " + state + " to " + next);
+        state = next;
     }
 
     Reservation reservation() {

@@ -36,7 +36,8 @@ final class SessionFromNode {
 
     /// Whether the node has yet to answer an offer that was withdrawn.
     boolean isLate() {
-        return !openOffers.isEmpty() && openOffers.getFirst().state == QueuedCall.State.WITHDRAWN;
+        return !openOffers.isEmpty()
+                && openOffers.getFirst().state() == QueuedCall.State.WITHDRAWN;
     }
 
     boolean getsOffers() {

@@ -63,6 +63,10 @@ final class SessionToLeader {
         pop.isEntering = false;
     }
 
+    long enteringBytes() {
+        return enteringBytes;
+    }
+
     void onReply() {
         ticksWithoutReply = 0;
     }

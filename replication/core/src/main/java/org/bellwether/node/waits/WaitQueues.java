@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,6 +26,7 @@ import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.scope.Poll;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.waits.QueuedCall.State;
 import org.bellwether.transport.WaitReply;
@@ -48,6 +50,7 @@ final class WaitQueues {
             + " blocked on no longer exists";
 
     private final WaitHost host;
+    private final InvariantChecks checks;
     private final WaitTurn turn;
     private final ReplyOutbox outbox;
     private final LongSupplier ticks;
@@ -61,6 +64,8 @@ final class WaitQueues {
     private final SequencedSet<KeyQueue> startable = new LinkedHashSet<>();
     /// The calls of dropped sessions. No call is served until they have left the queues.
     private final Deque<Iterator<QueuedCall>> leaving = new ArrayDeque<>();
+    /// The calls of all sessions, including dropped ones; empty unless all checks are on.
+    private final Set<QueuedCall> checkedCalls = new LinkedHashSet<>();
     private long heldBytes;
     /// Total size of the calls that have a reservation.
     private long servedBytes;
@@ -68,6 +73,7 @@ final class WaitQueues {
 
     WaitQueues(WaitParts parts, WaitTurn turn, ReplyOutbox outbox, LongSupplier ticks) {
         this.host = parts.host();
+        this.checks = parts.checks();
         this.turn = turn;
         this.outbox = outbox;
         this.ticks = ticks;
@@ -109,13 +115,14 @@ final class WaitQueues {
     void add(QueuedCall call) {
         call.session.calls.put(call.id, call);
         heldBytes += call.heldBytes;
+        if (checks.areAllOn()) checkedCalls.add(call);
         arrived.add(call);
     }
 
     void accept(QueuedCall call) {
         if (!call.session.openOffers.remove(call)) return;
         call.session.answerTicks = ticks.getAsLong() - call.offeredTick;
-        if (call.state == State.WITHDRAWN) {
+        if (call.state() == State.WITHDRAWN) {
             requeue(call);
         } else {
             markAccepted(call);
@@ -124,21 +131,21 @@ final class WaitQueues {
 
     private void markAccepted(QueuedCall call) {
         var queue = call.reservation().queue();
-        call.state = State.ACCEPTED;
+        call.moveTo(State.ACCEPTED, checks);
         queue.offered.add(call);
         startable.add(queue);
     }
 
     void leave(QueuedCall call) {
         call.hasLeft = true;
-        if (call.state == State.RUNNING) return;
+        if (call.state() == State.RUNNING) return;
         rejectAcceptance(call);
         call.session.calls.remove(call.id);
         remove(call);
     }
 
     private void rejectAcceptance(QueuedCall call) {
-        if (call.state == State.ACCEPTED || call.hasAcceptedEarly)
+        if (call.state() == State.ACCEPTED || call.hasAcceptedEarly)
             outbox.add(call.session, ReplyOutbox.notPerformed(call.id));
     }
 
@@ -147,18 +154,20 @@ final class WaitQueues {
         var calls = new ArrayList<QueuedCall>(session.calls.size());
         for (var call : session.calls.values()) {
             rejectAcceptance(call);
-            if (call.state != State.RUNNING) calls.add(call);
+            if (call.state() != State.RUNNING) calls.add(call);
         }
         leaving.add(calls.iterator());
         turn.schedule();
     }
 
     private void remove(QueuedCall call) {
-        if (call.state == State.ARRIVED) arrived.remove(call);
-        if (call.state == State.SUSPENDED) call.session.suspended.remove(call);
+        if (call.state() == State.ARRIVED) arrived.remove(call);
+        if (call.state() == State.SUSPENDED) call.session.suspended.remove(call);
         call.session.openOffers.remove(call);
         release(call);
+        call.moveTo(State.REMOVED, checks);
         heldBytes -= call.heldBytes;
+        if (checks.areAllOn()) checkedCalls.remove(call);
         for (var queue : call.queues) {
             queue.waiting.remove(call);
             if (--queue.users == 0) remove(queue);
@@ -166,6 +175,9 @@ final class WaitQueues {
     }
 
     private void remove(KeyQueue queue) {
+        checks.expectTotal(queue.reserved, "the elements reserved for no command", 0);
+        checks.expect(queue.waiting.isEmpty() && queue.offered.isEmpty(),
+                "a queue was removed with blocked commands in it");
         var source = queue.source;
         var ofKey = Objects.requireNonNull(index.get(source.database(), source.key()));
         ofKey.remove(source);
@@ -221,16 +233,16 @@ final class WaitQueues {
     /// Puts a call into its queues. It gets an offer from the first of its keys that has an element left for it.
     private void examine(QueuedCall call) {
         if (call.queues.isEmpty()) call.queues = queuesOf(call);
-        call.state = State.WAITING;
+        call.moveTo(State.WAITING, checks);
         for (var queue : call.queues)
             queue.waiting.add(call);
         boolean isDecided = true;
         for (var queue : call.queues) {
-            if (call.state != State.WAITING) break;
+            if (call.state() != State.WAITING) break;
             isDecided = isDecided && offerToOldest(queue, call);
             if (!isDecided) mark(queue);
         }
-        if (call.state != State.WAITING) return;
+        if (call.state() != State.WAITING) return;
         rejectEarlyAcceptance(call);
         call.isNew &= !isDecided;
     }
@@ -244,7 +256,7 @@ final class WaitQueues {
     private void suspend(QueuedCall call) {
         for (var queue : call.queues)
             queue.waiting.remove(call);
-        call.state = State.SUSPENDED;
+        call.moveTo(State.SUSPENDED, checks);
         call.session.suspended.add(call);
         rejectEarlyAcceptance(call);
     }
@@ -253,7 +265,7 @@ final class WaitQueues {
     void resume(SessionFromNode session) {
         while (!session.suspended.isEmpty()) {
             var call = session.suspended.removeFirst();
-            call.state = State.ARRIVED;
+            call.moveTo(State.ARRIVED, checks);
             arrived.add(call);
         }
     }
@@ -307,7 +319,7 @@ final class WaitQueues {
         from.reserved += call.count;
         from.offered.add(call);
         servedBytes += call.heldBytes;
-        call.state = State.OFFERED;
+        call.moveTo(State.OFFERED, checks);
         if (call.hasAcceptedEarly) {
             call.hasAcceptedEarly = false;
             markAccepted(call);
@@ -337,7 +349,7 @@ final class WaitQueues {
     private void withdrawOffers(SessionFromNode session) {
         for (var call : session.openOffers) {
             release(call);
-            call.state = State.WITHDRAWN;
+            call.moveTo(State.WITHDRAWN, checks);
         }
     }
 
@@ -353,7 +365,7 @@ final class WaitQueues {
         while (!startable.isEmpty() && turn.hasTime()) {
             var queue = startable.getFirst();
             var call = queue.offered.isEmpty() ? null : queue.offered.first();
-            if (call == null || call.state != State.ACCEPTED) {
+            if (call == null || call.state() != State.ACCEPTED) {
                 startable.removeFirst();
                 continue;
             }
@@ -361,8 +373,11 @@ final class WaitQueues {
                 requeue(call);
                 continue;
             }
+            // Its node has been told that it takes nothing, so the element would be lost.
+            checks.require(!call.session.isDropped && !call.hasLeft,
+                    "a cancelled blocking pop was about to run");
             queue.offered.removeFirst();
-            call.state = State.RUNNING;
+            call.moveTo(State.RUNNING, checks);
             var id = new RequestId.BlockedPop(call.session.node, call.session.id, call.id,
                     call.session.wantsReceipts);
             host.write(id, call.reservation().call().asCommand(), Limits.WAIT_LEADER_TIMEOUT,
@@ -404,7 +419,7 @@ final class WaitQueues {
     /// Returns a call whose acceptance has taken nothing to its place.
     private void requeue(QueuedCall call) {
         release(call);
-        call.state = State.ARRIVED;
+        call.moveTo(State.ARRIVED, checks);
         arrived.add(call);
         outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
     }
@@ -432,5 +447,21 @@ final class WaitQueues {
         return isWrongType && !(call.call.moves() && supply.hasType(source))
                 ? null
                 : new Outcome.Refused(why);
+    }
+
+    void checkInvariants() {
+        long heldSum = 0;
+        long servedSum = 0;
+        int arrivedSum = 0;
+        for (var call : checkedCalls) {
+            checks.expect(call.state().hasReservation() == (call.reservation != null),
+                    "the reservation of a blocked command does not match its state");
+            heldSum += call.heldBytes;
+            if (call.reservation != null) servedSum += call.heldBytes;
+            if (call.state() == State.ARRIVED) arrivedSum++;
+        }
+        checks.expectTotal(heldBytes, "the bytes of the cluster's blocked commands", heldSum);
+        checks.expectTotal(servedBytes, "the bytes of commands with a reservation", servedSum);
+        checks.expectTotal(arrived.size(), "the blocked commands that have arrived", arrivedSum);
     }
 }

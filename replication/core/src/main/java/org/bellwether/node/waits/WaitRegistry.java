@@ -39,7 +39,9 @@ final class WaitRegistry {
         return parts.sent().nextId();
     }
 
-    Outcome empty() {
+    Outcome emptyReplyTo(PendingWait wait) {
+        parts.checks().require(!wait.hasAccepted(),
+                "a blocking pop that may have taken an element was about to return nothing");
         return new Outcome.Applied(Result.Absent.ABSENT, parts.machine().revision());
     }
 
@@ -98,5 +100,10 @@ final class WaitRegistry {
     void close(String why) {
         while (!byDueTime.isEmpty())
             byDueTime.first().answer(new Outcome.Overloaded(Busy.NOT_READY, why));
+    }
+
+    void checkInvariants() {
+        parts.checks().expectTotal(heldBytes, "the bytes of this node's blocked commands",
+                byDueTime.stream().mapToLong(wait -> wait.heldBytes).sum());
     }
 }

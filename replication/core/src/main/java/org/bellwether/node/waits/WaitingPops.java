@@ -63,7 +63,7 @@ final class WaitingPops {
         var current = session;
         if (current != null && current.unsent.isEmpty() && current.hasRoom()) {
             if (mayAccept(current) && hasSupply(call)) accept(pop, current);
-            current.enter(pop, registry.nowNanos());
+            enter(pop, current);
         } else if (current != null) {
             current.unsent.add(pop);
         }
@@ -78,7 +78,15 @@ final class WaitingPops {
         return !parts.host().holdsBackWrites(in.leader.term());
     }
 
+    private void enter(PendingPop pop, SessionToLeader in) {
+        parts.checks().expect(!pop.isAnswered() && !in.equals(pop.session),
+                "a blocking pop entered the leader's queues twice, or after its reply");
+        in.enter(pop, registry.nowNanos());
+    }
+
     private void accept(PendingPop pop, SessionToLeader in) {
+        parts.checks().require(!pop.isAnswered() && !pop.hasAccepted(),
+                "a blocking pop was about to take an element that no client would get");
         pop.acceptance = new RequestId.BlockedPop(parts.self(), in.id, pop.id, in.hasReceipts);
         parts.sent().addAcceptance(pop.acceptance, in.leader,
                 outcome -> acceptanceEnded(pop, outcome));
@@ -166,7 +174,7 @@ final class WaitingPops {
             acceptHeldOffers(current);
             while (!current.unsent.isEmpty() && current.hasRoom() && turn.hasTime()) {
                 var pop = current.unsent.removeFirst();
-                if (!pop.hasAccepted()) current.enter(pop, registry.nowNanos());
+                if (!pop.hasAccepted()) enter(pop, current);
             }
             if (current.hasNews()) send.accept(current.leader.node(), current.takeMessage());
         }
@@ -273,5 +281,21 @@ final class WaitingPops {
         }
         if (hadAccepted && !pop.isChecked) checks.add(pop);
         if (session != null && pop.session != session) session.unsent.add(pop);
+    }
+
+    void checkInvariants() {
+        parts.checks().expectTotal(parts.sent().acceptanceCount(), "the accepted offers",
+                pops.values().stream().filter(PendingPop::hasAccepted).count());
+        var current = session;
+        if (current == null) return;
+        long enteringSum = 0;
+        for (var pop : pops.values()) {
+            boolean hasEntered = current.equals(pop.session);
+            parts.checks().expect(hasEntered || pop.hasAccepted() || current.unsent.contains(pop),
+                    "a blocking pop is neither unsent, entered nor accepted");
+            if (hasEntered && pop.isEntering) enteringSum += pop.heldBytes;
+        }
+        parts.checks().expectTotal(current.enteringBytes(), "the bytes of entering pops",
+                enteringSum);
     }
 }

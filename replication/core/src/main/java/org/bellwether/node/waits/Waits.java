@@ -152,6 +152,13 @@ public final class Waits {
         turn.runIfDue();
     }
 
+    /// Compares the totals of the waiting calls with their states.
+    public void checkInvariants() {
+        registry.checkInvariants();
+        pops.checkInvariants();
+        if (leading != null) leading.checkInvariants();
+    }
+
     /// Answers all calls, because the node stops.
     public void close(String why) {
         isClosed = true;

@@ -27,8 +27,8 @@
 /// ACCEPTED  → RUNNING    older offers for the key are answered or overdue; the pop becomes a write
 /// ACCEPTED  → ARRIVED    the security settings have changed since the offer
 /// RUNNING   → ARRIVED    the pop has taken nothing; the call keeps its place
-/// RUNNING   → removed    the pop has its outcome
-/// others    → removed    the call leaves, or its session is dropped
+/// RUNNING   → REMOVED    the pop has its outcome
+/// others    → REMOVED    the call leaves, or its session is dropped
 /// ```
 @NullMarked
 package org.bellwether.node.waits;

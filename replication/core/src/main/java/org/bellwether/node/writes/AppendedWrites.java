@@ -9,6 +9,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Token;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class AppendedWrites {
     private final Inbox inbox;
     private final UnknownOutcomes unknown;
+    private final InvariantChecks checks;
     /// In the order in which they were appended.
     private final Deque<AppendedEntry> entries = new ArrayDeque<>();
     private long work;
@@ -45,10 +47,12 @@ public final class AppendedWrites {
         }
     }
 
-    AppendedWrites(Inbox inbox, UnknownOutcomes unknown, LeaderAckedWrites leaderAcked) {
+    AppendedWrites(Inbox inbox, UnknownOutcomes unknown, LeaderAckedWrites leaderAcked,
+            InvariantChecks checks) {
         this.inbox = inbox;
         this.unknown = unknown;
         this.leaderAcked = leaderAcked;
+        this.checks = checks;
     }
 
     /// Returns the work of all entries that are not applied yet, in the unit of
@@ -70,6 +74,9 @@ public final class AppendedWrites {
 
     /// Must precede the proposal: a sole voter with a fast disk may apply the entry at once.
     public void add(AppendedEntry entry) {
+        var last = entries.peekLast();
+        checks.require(last == null || !last.at().equals(entry.at()),
+                "two batches of writes wait for the same log entry");
         for (var write : entry.callers()) {
             if (write.ack == Ack.LEADER) leaderAcksPending++;
         }
@@ -138,7 +145,12 @@ public final class AppendedWrites {
 
     private @Nullable AppendedEntry take(Position at) {
         reachedTerm(at.term());
-        return !entries.isEmpty() && entries.getFirst().at().equals(at) ? removeFirst() : null;
+        if (entries.isEmpty()) return null;
+        var first = entries.getFirst().at();
+        // The next term would take these writes for lost, and repeat them.
+        checks.require(first.term() != at.term() || first.index() >= at.index(),
+                "a log entry was applied without answering its writes");
+        return first.equals(at) ? removeFirst() : null;
     }
 
     /// @param ofCommands the outcomes from applying the entry; none if it has mutations
@@ -146,10 +158,8 @@ public final class AppendedWrites {
         var entry = take(at);
         if (entry == null) return;
         var outcomes = ofCommands.isEmpty() ? entry.outcomes() : ofCommands;
-        if (entry.callers().size() != outcomes.size()) {
-            throw new IllegalStateException("entry " + at.index() + " has " + outcomes.size()
-                    + " outcomes for " + entry.callers().stream().map(write -> write.id).toList());
-        }
+        checks.require(entry.callers().size() == outcomes.size(),
+                "a log entry does not have one outcome for each write");
         for (int i = 0; i < outcomes.size(); i++)
             answer(at, entry.callers().get(i), outcomes.get(i));
     }
@@ -222,5 +232,15 @@ public final class AppendedWrites {
             if (waiting.write.isOverdue(now)) waiting.answer(false);
         }
         awaitingAllVoters.removeIf(waiting -> waiting.write.isAnswered());
+    }
+
+    void checkInvariants() {
+        checks.expectTotal(work, "the bytes of appended writes",
+                entries.stream().mapToLong(AppendedEntry::work).sum());
+        checks.expectTotal(leaderAcksPending, "the appended writes with ack=leader",
+                entries.stream().flatMap(entry -> entry.callers().stream())
+                        .filter(write -> write.ack == Ack.LEADER).count());
+        checks.expect(leadingTerm != 0 || awaitingAllVoters.isEmpty(),
+                "a follower waits for the acknowledgements of all voters");
     }
 }

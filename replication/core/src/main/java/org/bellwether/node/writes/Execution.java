@@ -45,4 +45,6 @@ interface Execution {
     /// Called before this leader hands leadership over.
     default void beforeTransfer() {}
 
+
+    default void checkInvariants() {}
 }

@@ -32,6 +32,16 @@ sealed interface ExecutorState {
 
     record AppendingPieces(PiecedEntry entry) implements ExecutorState {}
 
+    default boolean mayFollow(ExecutorState before) {
+        return switch (this) {
+            case Idle _ -> true;
+            case AwaitingMemory(var slow) -> before instanceof Idle
+                    || (before instanceof Running(var first) && first.write.equals(slow.write));
+            case Running(var slow) -> before.equals(new AwaitingMemory(slow));
+            case AppendingPieces _ -> before instanceof Idle;
+        };
+    }
+
     default boolean isBusy() {
         return !(this instanceof Idle);
     }

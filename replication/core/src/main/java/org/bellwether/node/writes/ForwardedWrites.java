@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.SentForward;
@@ -121,6 +122,13 @@ final class ForwardedWrites {
         sent.add(
                 new SentForward(message, new KnownLeader(leader, raft.term()), writes, unanswered));
         send.accept(leader, message);
+    }
+
+    void checkInvariants(InvariantChecks checks) {
+        var sizes = sent.forwardedWrites().filter(write -> write.command.change == null)
+                .mapToLong(write -> write.command.bytes).summaryStatistics();
+        checks.expectTotal(unansweredWrites, "the forwarded writes", sizes.getCount());
+        checks.expectTotal(unansweredBytes, "the bytes of forwarded writes", sizes.getSum());
     }
 
     /// Counts the writes of one message from now until they are settled. They hold back later ones.

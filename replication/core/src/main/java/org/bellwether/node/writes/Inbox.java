@@ -9,6 +9,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.TimeoutCheck;
@@ -23,6 +24,7 @@ public final class Inbox {
     private static final int SHED_BYTES_MIN = 1 << 20;
 
     private final Limits limits;
+    private final InvariantChecks checks;
     private List<PendingWrite> writes = new ArrayList<>();
     /// False if repeated writes are not in their places yet.
     private boolean isSorted = true;
@@ -33,8 +35,9 @@ public final class Inbox {
     /// Counts each [Command.Change], such as a join, a transfer or the stop of a script.
     private int changes;
 
-    Inbox(Limits limits) {
+    Inbox(Limits limits, InvariantChecks checks) {
         this.limits = limits;
+        this.checks = checks;
     }
 
     boolean isEmpty() {
@@ -119,6 +122,8 @@ public final class Inbox {
     }
 
     List<PendingWrite> takeAll() {
+        // The totals start again from zero, which would hide an error in them.
+        if (checks.areAllOn()) checkInvariants();
         var all = inOrder();
         writes = new ArrayList<>();
         bytes = 0;
@@ -188,6 +193,7 @@ public final class Inbox {
     /// @param wasInDoubt false if a former leader has refused it, which is as if it had never left
     void putBack(PendingWrite write, boolean wasInDoubt) {
         if (write.isAnswered()) return;
+        checks.require(!write.hasRun(), "a committed write was about to run again");
         if (!write.isBoundToTerm()) {
             enqueue(write.nextAttempt(wasInDoubt));
             isSorted = false;
@@ -243,5 +249,19 @@ public final class Inbox {
 
     void expire(TimeoutCheck now, Outcome outcome) {
         PendingCall.answerAll(take(write -> write.isOverdue(now)), outcome);
+    }
+
+    void checkInvariants() {
+        long bytesSum = 0;
+        long largeBytesSum = 0;
+        int changesSum = 0;
+        for (var write : writes) {
+            bytesSum += write.command.bytes;
+            largeBytesSum += largeBytesOf(write);
+            if (write.command.change != null) changesSum++;
+        }
+        checks.expectTotal(bytes, "the bytes of waiting writes", bytesSum);
+        checks.expectTotal(largeBytes, "the bytes of large waiting writes", largeBytesSum);
+        checks.expectTotal(changes, "the waiting cluster changes", changesSum);
     }
 }

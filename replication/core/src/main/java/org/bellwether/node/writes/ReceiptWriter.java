@@ -12,6 +12,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.machine.MutationPayload;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.Receipts;
 import org.bellwether.node.requests.Receipts.Receipt;
@@ -159,5 +160,13 @@ final class ReceiptWriter {
     private static boolean hasTaken(Outcome outcome) {
         return outcome instanceof Outcome.Applied applied
                 && !(applied.result() instanceof Result.Absent);
+    }
+
+    void checkInvariants(InvariantChecks checks) {
+        for (var ofNode : kept.values()) {
+            checks.expectTotal(ofNode.bytes, "the bytes of kept outcomes", ofNode.receipts.stream()
+                    .mapToLong(receipt -> bytesOf(receipt.outcome().valueBytes())).sum());
+            checks.expect(ofNode.bytes <= shareBytes, "the kept outcomes exceed their limit");
+        }
     }
 }

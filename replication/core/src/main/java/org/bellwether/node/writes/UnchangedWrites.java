@@ -141,4 +141,9 @@ final class UnchangedWrites {
         while (!batches.isEmpty())
             PendingCall.answerAll(removeFirst().callers(), NOT_CONFIRMED);
     }
+
+    void checkInvariants() {
+        context.checks().expectTotal(bytes, "the bytes of writes without changes",
+                batches.stream().mapToLong(batch -> batch.bytes).sum());
+    }
 }

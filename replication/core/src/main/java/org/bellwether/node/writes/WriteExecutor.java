@@ -21,6 +21,7 @@ import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.memory.Reservation;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.PendingCall;
@@ -35,6 +36,7 @@ import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
+import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,8 @@ final class WriteExecutor implements EntryMaker, Execution {
     private final Storage storage;
     private final NodeContext context;
     private final Loop loop;
+    private final InvariantChecks checks;
+    private final Addressee thisLeader;
     private final ReceiptWriter receipts;
     private final SequenceExecutor sequences;
     private final UploadTurn uploads;
@@ -86,6 +90,8 @@ final class WriteExecutor implements EntryMaker, Execution {
         this.storage = parts.storage();
         this.context = parts.context();
         this.loop = parts.loop();
+        this.checks = parts.checks();
+        this.thisLeader = Addressee.leaderOf(raft.term());
         this.log = new LayeredLog(parts.state(), context, raft, parts.safeguards(),
                 parts.eviction());
         this.space = new SpaceCheck(context, storage);
@@ -106,6 +112,20 @@ final class WriteExecutor implements EntryMaker, Execution {
     @Override
     public ExecutorState state() {
         return state;
+    }
+
+    /// A wrong move would mix the changes of two writes, so it also stops a node in production.
+    private void moveTo(ExecutorState next) {
+        if (!next.mayFollow(state)) {
+            checks.fail("the execution of writes went from " + state.getClass().getSimpleName()
+                    + " to " + next.getClass().getSimpleName());
+        }
+        state = next;
+    }
+
+    @Override
+    public void checkInvariants() {
+        receipts.checkInvariants(checks);
     }
 
     /// Whether a new entry can be opened.
@@ -201,6 +221,8 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     /// Answers a write that must not run, and returns whether it is one.
     private boolean dropIfUnwanted(PendingWrite write) {
+        checks.require(!write.isBoundToTerm() || write.addressee.equals(thisLeader),
+                "a write for the leader of another term was about to run");
         return leases.refuseIfEarly(write) || write.dropIfUnwanted(loop);
     }
 
@@ -296,12 +318,13 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     /// Appends the entry, or begins to append it in pieces.
     void appendEntry(OpenEntry entry, ExecutedWrites executed) {
+        checks.require(isReady(), "a write ran without the changes of an earlier one");
         executed.shortenReceipts(entry, machine.calls());
         var finished = entry.finish();
         if (entry.needsPieces() || !receipts.fitBeside(finished.bytes(), executed)) {
             sequences.forgetCompleted();
-            state = new AppendingPieces(
-                    new PiecedEntry(finished, executed, entry.hasOnlyRemoved()));
+            moveTo(new AppendingPieces(
+                    new PiecedEntry(finished, executed, entry.hasOnlyRemoved())));
             yieldLoop();
             return;
         }
@@ -341,14 +364,14 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     private void start(PendingWrite write, Reservation memory) {
         var slow = new OffLoopWrite(write, log.layers(), parts.slicing(), memory);
-        state = new AwaitingMemory(slow);
+        moveTo(new AwaitingMemory(slow));
         startThread(slow);
     }
 
     /// Each heartbeat and each applied entry tries again if the write must wait for memory.
     private void startThread(OffLoopWrite slow) {
         if (!slow.memory.mayStart(loop.nanoTime())) return;
-        state = new Running(slow);
+        moveTo(new Running(slow));
         slow.start(machine.open(log.layers(), term.stamp(), limits(), slow),
                 machine.calls(), context, loop.nanoTime());
         yieldLoop();
@@ -485,7 +508,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     /// Every slow or large write ends here, which stops its thread and releases its reservation.
     private void becomeIdle() {
         if (state instanceof OffLoop it) it.slow().cancel();
-        state = Idle.IDLE;
+        moveTo(Idle.IDLE);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.queues.QueueMonitor;
@@ -30,6 +31,10 @@ public record WriteParts(NodeSettings settings, Platform platform, LocalState st
         QueueMonitor queues, BiPredicate<WaitingCall, OpenEntry> mayPassWaits) {
     Limits limits() {
         return settings.limits();
+    }
+
+    InvariantChecks checks() {
+        return context.checks();
     }
 
     Loop loop() {

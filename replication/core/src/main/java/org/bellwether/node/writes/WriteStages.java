@@ -11,11 +11,11 @@ final class WriteStages {
     final ForwardReplies replies;
 
     WriteStages(WriteParts parts) {
-        inbox = new Inbox(parts.limits());
+        inbox = new Inbox(parts.limits(), parts.checks());
         forwarded = new ForwardedWrites(parts.limits(), inbox, parts.order(), parts.sent(),
                 parts.context()::send);
         leaderAcked = new LeaderAckedWrites(parts.events());
-        appended = new AppendedWrites(inbox, parts.unknown(), leaderAcked);
+        appended = new AppendedWrites(inbox, parts.unknown(), leaderAcked, parts.checks());
         unchanged = new UnchangedWrites(parts.context(), parts.storage(), parts.reads(),
                 parts.safeguards(), inbox);
         replies = new ForwardReplies(parts.context(), parts.safeguards());

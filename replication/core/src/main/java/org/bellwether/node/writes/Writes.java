@@ -78,6 +78,15 @@ public final class Writes {
                 + stages.executedBytes() + role.execution().state().pieceBytes();
     }
 
+    /// Recounts the totals behind [#heapBytes] and the back-pressure.
+    public void checkInvariants() {
+        stages.inbox.checkInvariants();
+        stages.forwarded.checkInvariants(parts.checks());
+        stages.appended.checkInvariants();
+        stages.unchanged.checkInvariants();
+        role.execution().checkInvariants();
+    }
+
     /// See [Inbox#rejectLargest].
     public boolean rejectLargestWaiting(Outcome outcome) {
         return stages.inbox.rejectLargest(outcome);
@@ -357,6 +366,8 @@ public final class Writes {
     /// @param term null unless this node leads from now on
     public void leaderChanged(Raft raft, @Nullable LeaderTerm term) {
         var former = role;
+        parts.checks().expect(term == null || former instanceof FollowerWrites,
+                "a leader began a term without stepping down");
         role = term == null
                 ? new FollowerWrites(parts, stages)
                 : new LeaderWrites(parts, stages, leases, raft, term);

@@ -8,6 +8,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -118,6 +119,11 @@ public class PartContext implements NodeContext {
     @Override
     public final void fail(Throwable why) {
         throw new AssertionError(why);
+    }
+
+    @Override
+    public final InvariantChecks checks() {
+        return new InvariantChecks(true, this::fail);
     }
 
     @Override

@@ -8,10 +8,12 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.call.NoCalls;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.Write;
 import org.bellwether.transport.Addressee;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
@@ -25,7 +27,7 @@ class InboxTest {
     /// A former leader refuses the last writes at once, and the log decides the earlier ones later.
     @Test
     void repeatedWritesReturnToTheirPlaces_inWhateverOrderTheyComeBack() {
-        var inbox = new Inbox(Limits.DEFAULT);
+        var inbox = new Inbox(Limits.DEFAULT, new InvariantChecks(true, Assertions::fail));
         var writes = List.of(write(0), write(0), write(0), write(1), write(0));
         writes.forEach(inbox::add);
         assertEquals(writes.subList(0, 4), inbox.take(4, Long.MAX_VALUE));
