@@ -76,6 +76,7 @@ import org.bellwether.server.metrics.Metrics;
 import org.bellwether.server.transport.NettyTransport;
 import org.bellwether.server.transport.PeerSettings;
 import org.bellwether.storage.rocksdb.RocksStorage;
+import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,7 +146,8 @@ public final class Server implements AutoCloseable {
                 transport, this::halted, new WrongTablesFolder(config.dir()),
                 LegacyRules.ALL, ReplaceableParts.standard()));
         this.store = node.store();
-        transport.renewOpenLinksIf(() -> folder.storage().metadata().version() >= RulesVersion.V7);
+        transport.renewOpenLinksIf(() -> new PeerMessage.LinkRenewed()
+                .isKnownIn(folder.storage().metadata().version()));
         this.backups = new BackupService(store, store.committedLog(), loop);
         this.selfChecks = selfChecksOf(store, tls);
         UncountedHeap.countIn(node.memory());

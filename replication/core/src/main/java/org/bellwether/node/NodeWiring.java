@@ -77,6 +77,7 @@ final class NodeWiring {
     final TickTimer timer;
     final MemoryAccount memory;
     final MemberHeaps heaps;
+    private final MessageVersionCheck versions;
     final PeerSender sender;
     final MessageAssembler assembler;
     final EventLog events;
@@ -128,7 +129,9 @@ final class NodeWiring {
         // Memory, and messages between nodes.
         this.memory = new MemoryAccount(MemoryBudget.of(settings.heapBytes(), 0));
         this.heaps = new MemberHeaps(settings, context);
-        this.sender = new PeerSender(transport, platform, limits, context, parts.legacy());
+        this.versions = new MessageVersionCheck(checks, local.machine()::version);
+        this.sender = new PeerSender(transport, platform, limits, context, parts.legacy(),
+                versions);
         this.assembler = new MessageAssembler(loop, context,
                 limits.forHeapOf(settings.heapBytes()).frameBytesMax(),
                 () -> areClientsBehind.getAsBoolean());
@@ -212,7 +215,7 @@ final class NodeWiring {
     PeerReceiver newReceiver(RaftDriver driver) {
         return new PeerReceiver(settings.self(), context, timer, driver, cluster, writes,
                 maintenance, terms, time, broadcast, waits, sender, assembler, heaps,
-                parts.state().machine(), queues, redelivery);
+                parts.state().machine(), queues, redelivery, versions);
     }
 
     void countMemory(RaftDriver driver) {

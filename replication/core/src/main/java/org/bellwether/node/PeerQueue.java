@@ -35,6 +35,7 @@ final class PeerQueue {
     private final NodeId peer;
     private final Transport transport;
     private final Limits limits;
+    private final MessageVersionCheck versions;
     private final LongSupplier ids;
     private final Deque<Queued> waiting = new ArrayDeque<>();
     /// The message before all waiting ones.
@@ -75,10 +76,12 @@ final class PeerQueue {
     }
 
     /// @param ids returns an unused ID for a message in pieces
-    PeerQueue(NodeId peer, Transport transport, Limits limits, LongSupplier ids, long nowNanos) {
+    PeerQueue(NodeId peer, Transport transport, Limits limits, MessageVersionCheck versions,
+            LongSupplier ids, long nowNanos) {
         this.peer = peer;
         this.transport = transport;
         this.limits = limits;
+        this.versions = versions;
         this.ids = ids;
         this.movedNanos = nowNanos;
     }
@@ -134,8 +137,9 @@ final class PeerQueue {
             movedNanos = nowNanos;
             if (next.isInPieces) {
                 transfer = new Transfer(ids.getAsLong(), next);
-                transport.send(peer,
-                        new PeerMessage.PieceOffer(transfer.id, transfer.frame.bytes()));
+                var offer = new PeerMessage.PieceOffer(transfer.id, transfer.frame.bytes());
+                versions.sending(offer);
+                transport.send(peer, offer);
             } else {
                 replyBytes -= next.replyBytes();
                 transport.send(peer, next.part.message());

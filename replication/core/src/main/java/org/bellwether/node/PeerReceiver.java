@@ -25,12 +25,13 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
         ClusterMonitor cluster, Writes writes, StateMaintenance maintenance, TermChanges terms,
         ClusterTime time, Broadcast broadcast, Waits waits, PeerSender sender,
         MessageAssembler assembler, MemberHeaps heaps, Machine machine,
-        QueueMonitor queues, Redelivery redelivery) implements Transport.Receiver {
+        QueueMonitor queues, Redelivery redelivery, MessageVersionCheck versions) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
             if (!isRoutine(message)) timer.wake();
             timer.catchUp();
+            versions.received(message);
             cluster.heard(from, message);
             redelivery.failures().heard(from);
             switch (message) {

@@ -34,13 +34,15 @@ final class PeerSender {
     private final Limits limits;
     private final NodeContext context;
     private final LegacyWrites legacy;
+    private final MessageVersionCheck versions;
     private final Map<NodeId, PeerQueue> queues = new LinkedHashMap<>();
     private long lastId;
     private boolean isRetryScheduled;
 
     PeerSender(Transport transport, Platform platform, Limits limits, NodeContext context,
-            LegacyWrites legacy) {
+            LegacyWrites legacy, MessageVersionCheck versions) {
         this.legacy = legacy;
+        this.versions = versions;
         this.transport = transport;
         this.platform = platform;
         this.loop = platform.loop();
@@ -49,6 +51,7 @@ final class PeerSender {
     }
 
     void send(NodeId to, PeerMessage message) {
+        versions.sending(message);
         switch (message) {
             case PeerMessage.Forward forward -> add(to, List.of(partOf(forward)));
             case PeerMessage.ForwardReply reply -> add(to, splitter().split(reply, roomBytes()));
@@ -139,7 +142,7 @@ final class PeerSender {
     private void add(NodeId to, List<Part> parts) {
         if (!transport.isLinked(to)) return;
         var queue = queues.computeIfAbsent(to,
-                _ -> new PeerQueue(to, transport, limits, this::nextId, loop.nanoTime()));
+                _ -> new PeerQueue(to, transport, limits, versions, this::nextId, loop.nanoTime()));
         for (var part : parts)
             queue.add(part, mayUsePieces());
         sendWaiting();

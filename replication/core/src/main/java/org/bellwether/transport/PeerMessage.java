@@ -11,13 +11,36 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.TableChecksum;
 import org.jspecify.annotations.Nullable;
 
 /// All messages between nodes.
 public sealed interface PeerMessage {
+    /// Returns the first cluster version in which every node can read this message, with the fields
+    /// that it has. Neither this interface nor a family gives a default, which a new message would
+    /// inherit unnoticed.
+    int firstVersion();
+
+    /// Whether a node may send this message in a cluster of that version.
+    default boolean isKnownIn(int clusterVersion) {
+        return firstVersion() <= clusterVersion;
+    }
+
     /// A Raft message. It may be lost, duplicated, delayed and reordered without harm.
-    record Consensus(Message message) implements PeerMessage {}
+    record Consensus(Message message) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return switch (message) {
+                case Message.VoteRequest _, Message.VoteReply _ -> RulesVersion.V1;
+                case Message.Append _, Message.Committed _ -> RulesVersion.V1;
+                case Message.AppendAck _, Message.AppendReject _ -> RulesVersion.V1;
+                case Message.Heartbeat _, Message.HeartbeatReply _ -> RulesVersion.V1;
+                case Message.ReadRequest _, Message.ReadReply _ -> RulesVersion.V1;
+                case Message.SnapshotOffer _, Message.TimeoutNow _ -> RulesVersion.V1;
+            };
+        }
+    }
 
     /// Writes that a node forwards to the leader. The sender never repeats this message. A write that is
     /// answered with [Outcome.NotLeader] was not appended, and may be forwarded again.
@@ -58,34 +81,64 @@ public sealed interface PeerMessage {
             return oldestUnanswered != NO_RECEIPTS;
         }
 
+
+        @Override
+        public int firstVersion() {
+            if (!callers.isEmpty()) return RulesVersion.V8;
+            return wantsReceipts() ? RulesVersion.V6 : RulesVersion.V1;
+        }
     }
 
     /// Outcomes of the writes in a [Forward], in any order, each as soon as it is known.
     ///
     /// @param id the ID of the forward
-    record ForwardReply(long id, List<Answer> answers) implements PeerMessage {}
+    record ForwardReply(long id, List<Answer> answers) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V1;
+        }
+    }
 
     /// @param index position of the command in the forward
     record Answer(int index, Outcome outcome) {}
 
     /// Asks the leader to drop these writes of a [Forward], unless it has begun to execute them.
-    /// Sent only under version 8 of the rules.
-    record Withdrawal(long id, List<Integer> indexes) implements PeerMessage {}
+    record Withdrawal(long id, List<Integer> indexes) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V8;
+        }
+    }
 
     /// The time that the leader has spent on writes of a [Forward] that names its callers. It
     /// leaves with their entry, because a receipt can answer a caller before the reply does.
-    record ExecutionTimes(long id, List<ExecutionTime> times) implements PeerMessage {}
+    record ExecutionTimes(long id, List<ExecutionTime> times) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V8;
+        }
+    }
 
     /// @param index position of the command in the forward
     /// @param step  position in that command, if it is a sequence
     record ExecutionTime(int index, int step, int micros) {}
 
     /// Asks the leader of a term to accept no more of the sender's forwards and sessions with these
-    /// IDs. Sent only under version 6 of the rules.
-    record FenceRequest(long term, long firstId, long lastId) implements PeerMessage {}
+    /// IDs.
+    record FenceRequest(long term, long firstId, long lastId) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V6;
+        }
+    }
 
     /// @param logEnd no later entry has a write that the fence covers
-    record FenceReply(long lastId, Position logEnd) implements PeerMessage {}
+    record FenceReply(long lastId, Position logEnd) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V6;
+        }
+    }
 
     /// Messages about the state of nodes.
     sealed interface OfNodes extends PeerMessage {}
@@ -96,7 +149,12 @@ public sealed interface PeerMessage {
     /// @param elapsedMillis the time that has passed, as in [org.bellwether.storage.Stamp]; 0 before version 4 of the state
     ///                      machine's rules, because the first release cannot read it
     record StatusBroadcast(long term, long commitIndex, List<NodeStatus> nodes,
-            @Nullable MajorityChecksum verdict, long elapsedMillis) implements OfNodes {}
+            @Nullable MajorityChecksum verdict, long elapsedMillis) implements OfNodes {
+        @Override
+        public int firstVersion() {
+            return elapsedMillis > 0 ? RulesVersion.V4 : RulesVersion.V1;
+        }
+    }
 
     /// Regular report of a node to its leader.
     ///
@@ -104,7 +162,12 @@ public sealed interface PeerMessage {
     /// @param newest     checksum of the node's tables at the last marker; null if it has applied no marker since its
     ///                   start
     record Report(int versionMax,
-            @Nullable MarkerChecksum newest) implements PeerMessage {}
+            @Nullable MarkerChecksum newest) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V1;
+        }
+    }
 
     /// The state of the sender, for the leader.
     ///
@@ -118,10 +181,20 @@ public sealed interface PeerMessage {
         public Health(int unsyncedMillis, boolean full, boolean starved) {
             this(unsyncedMillis, full, starved, false);
         }
+
+        @Override
+        public int firstVersion() {
+            return hasWaitingClients ? RulesVersion.V8 : RulesVersion.V1;
+        }
     }
 
     /// Problems of all nodes, as the leader sees them.
-    record Healths(List<Seen> nodes) implements OfNodes {}
+    record Healths(List<Seen> nodes) implements OfNodes {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V1;
+        }
+    }
 
     /// @param lagBytes size of the entries that the node has not applied; -1 if unknown
     record Seen(NodeId node, long lagBytes, Set<Trouble> troubles,
@@ -132,11 +205,21 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// Asks for a [Pong] at once. Sent only under version 7 of the rules.
-    record Ping(long tick) implements OfNodes {}
+    /// Asks for a [Pong] at once.
+    record Ping(long tick) implements OfNodes {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V7;
+        }
+    }
 
     /// @param tick of the ping
-    record Pong(long tick, Vitals vitals) implements OfNodes {}
+    record Pong(long tick, Vitals vitals) implements OfNodes {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V7;
+        }
+    }
 
     /// A node's measurements of its links and its last syncs. Each figure may be [#UNKNOWN].
     ///
@@ -150,7 +233,12 @@ public sealed interface PeerMessage {
 
     /// The tables of this node do not match their checksum, as another node found when it fetched them. Only the first
     /// release sends this message. Now the sender of a snapshot notices it.
-    record CorruptionReport(NodeId node) implements OfNodes {}
+    record CorruptionReport(NodeId node) implements OfNodes {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V1;
+        }
+    }
 
     /// The checksum of a node's tables after a marker.
     record MarkerChecksum(Position at, TableChecksum checksum) {}
@@ -169,32 +257,61 @@ public sealed interface PeerMessage {
         public Published(byte[] channel, byte[] message) {
             this(channel, message, null, 0);
         }
+
+        @Override
+        public int firstVersion() {
+            return count == null ? RulesVersion.V1 : RulesVersion.V7;
+        }
     }
 
-    /// How many messages the sender has published. Sent from version 7 of the rules on.
+    /// How many messages the sender has published.
     ///
     /// @param process differs after each start of the sender
-    record PublishedCount(long process, long messages) implements PeerMessage {}
+    record PublishedCount(long process, long messages) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V7;
+        }
+    }
 
-    /// See [org.bellwether.api.NodeLinks]. Sent only under version 5 of the rules.
-    record Notice(byte[] content) implements PeerMessage {}
+    /// See [org.bellwether.api.NodeLinks].
+    record Notice(byte[] content) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V5;
+        }
+    }
 
-    /// The keys that a replica has read, for the leader's choice of those to evict. Sent only under
-    /// version 5 of the rules.
+    /// The keys that a replica has read, for the leader's choice of those to evict.
     ///
     /// @param hashes four bytes for each read
-    record KeysRead(byte[] hashes) implements PeerMessage {}
+    record KeysRead(byte[] hashes) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V5;
+        }
+    }
 
-    /// Messages about the figures of job queues. They are sent only under version 7 of the rules.
+    /// Messages about the figures of job queues.
     sealed interface OfQueues extends PeerMessage {}
 
     /// Asks the leader for its report.
-    record QueuesRequest(long id) implements OfQueues {}
+    record QueuesRequest(long id) implements OfQueues {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V7;
+        }
+    }
 
     /// @param id of the request
-    record QueuesReply(long id, byte[] report) implements OfQueues {}
+    record QueuesReply(long id, byte[] report) implements OfQueues {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V7;
+        }
+    }
 
-    /// Messages about calls that wait for elements (ADR 17). They are sent only under version 4 of the state machine's rules.
+    /// Messages about calls that wait for elements (ADR 17).
     sealed interface OfWaits extends PeerMessage {}
 
     /// Requests of a node to the leader. The sender never repeats this message.
@@ -205,69 +322,139 @@ public sealed interface PeerMessage {
     /// @param term       in which the leader may perform the calls, with receipts; 0 for any term and no
     ///                   receipts, as before version 6 of the rules
     record WaitRequests(long session, long sequence, boolean isComplete,
-            List<WaitRequest> requests, long term) implements OfWaits {}
+            List<WaitRequest> requests, long term) implements OfWaits {
+        @Override
+        public int firstVersion() {
+            return term == 0 ? RulesVersion.V4 : RulesVersion.V6;
+        }
+    }
 
     /// @param session of the requests
-    record WaitReplies(long session, List<WaitReply> replies) implements OfWaits {}
+    record WaitReplies(long session, List<WaitReply> replies) implements OfWaits {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V4;
+        }
+    }
 
     /// Messages that carry a [Forward], [ForwardReply] or [WaitReplies] of any size: its encoded
-    /// frame, in pieces. The receiver controls the speed. They are sent only under version 5 of the
-    /// rules.
+    /// frame, in pieces. The receiver controls the speed.
     sealed interface OfPieces extends PeerMessage {}
 
     /// Announces a message. It replaces an incomplete earlier one of the sender.
     ///
     /// @param id    identifies the message; the sender never uses it again
     /// @param bytes size of its frame
-    record PieceOffer(long id, int bytes) implements OfPieces {}
+    record PieceOffer(long id, int bytes) implements OfPieces {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V5;
+        }
+    }
 
     /// Lets the sender go on. The receiver repeats it at each heartbeat.
     ///
     /// @param untilBytes how much of the frame may be sent in all; 0 while the receiver has no
     ///                   memory for it
-    record PieceRequest(long id, int untilBytes) implements OfPieces {}
+    record PieceRequest(long id, int untilBytes) implements OfPieces {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V5;
+        }
+    }
 
     /// The next bytes of an offered frame.
-    record Piece(long id, int offset, byte[] content) implements OfPieces {}
+    record Piece(long id, int offset, byte[] content) implements OfPieces {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V5;
+        }
+    }
 
     /// The sizes of heaps in bytes. A node tells the leader its own, and the leader replies with
-    /// all that it knows. Sent only under version 5 of the rules.
-    record Heaps(Map<NodeId, Long> bytes) implements PeerMessage {}
+    /// all that it knows.
+    record Heaps(Map<NodeId, Long> bytes) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V5;
+        }
+    }
 
-    /// The leader has spent this time on earlier writes since its last such message. Sent only under
-    /// version 5 of the rules.
-    record LeaderBusy(int millis) implements PeerMessage {}
+    /// The leader has spent this time on earlier writes since its last such message.
+    record LeaderBusy(int millis) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V5;
+        }
+    }
 
     /// The last message on a connection whose link continues on a renewed one. It stays within the
-    /// transport. Sent only under version 7 of the rules.
-    record LinkRenewed() implements PeerMessage {}
+    /// transport.
+    record LinkRenewed() implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V7;
+        }
+    }
 
-    /// The sender asks whether it may stop, or consents to the receiver's stop. Sent only under
-    /// version 7 of the rules.
-    record PlannedStop(boolean isConsent) implements PeerMessage {}
+    /// The sender asks whether it may stop, or consents to the receiver's stop.
+    record PlannedStop(boolean isConsent) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V7;
+        }
+    }
 
-    /// An event of redelivery, for the log of each node. Sent only under version 8 of the rules.
+    /// An event of redelivery, for the log of each node.
     ///
     /// @param node whose clients had popped the jobs
-    record JobsReturned(NodeId node, String text) implements PeerMessage {}
+    record JobsReturned(NodeId node, String text) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V8;
+        }
+    }
 
-    /// Workers of Celery have recorded the jobs with these tags. Sent only from version 8.
-    record JobsRecorded(List<Long> tags) implements PeerMessage {}
+    /// Workers of Celery have recorded the jobs with these tags.
+    record JobsRecorded(List<Long> tags) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V8;
+        }
+    }
 
-    /// The sender is about to stop as planned. Sent only under version 6 of the rules.
-    record Stopping() implements PeerMessage {}
+    /// The sender is about to stop as planned.
+    record Stopping() implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V6;
+        }
+    }
 
-    /// The sender has dropped a request with which a worker may have recorded its job. Sent only under
-    /// version 6 of the rules.
-    record RequestDropped() implements PeerMessage {}
+    /// The sender has dropped a request with which a worker may have recorded its job.
+    record RequestDropped() implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V6;
+        }
+    }
 
     /// The sender may pause, because it holds large requests or is throttled. A leader sends this
     /// from version 6 of the rules, and a follower from version 8.
-    record Strained() implements PeerMessage {}
+    record Strained() implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V6;
+        }
+    }
 
-    /// The leader of this term has handed over, and executes no more renewals. Sent only under version 6
-    /// of the rules.
-    record LeaseTimes(long term, List<LeaseTime> times) implements PeerMessage {}
+    /// The leader of this term has handed over, and executes no more renewals.
+    record LeaseTimes(long term, List<LeaseTime> times) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V6;
+        }
+    }
 
     /// @param serial tells the lease from others with the same ID
     record LeaseTime(long id, long serial, long leftMillis) {}
@@ -279,18 +466,38 @@ public sealed interface PeerMessage {
     /// controls the speed. It repeats the request if there is no response.
     ///
     /// @param transfer identifies the transfer; the sender never uses it again
-    record SnapshotRequest(long transfer, int part) implements OfSnapshot {}
+    record SnapshotRequest(long transfer, int part) implements OfSnapshot {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V1;
+        }
+    }
 
     /// The first response of a transfer.
-    record SnapshotBegin(long transfer, SnapshotHead head) implements OfSnapshot {}
+    record SnapshotBegin(long transfer, SnapshotHead head) implements OfSnapshot {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V1;
+        }
+    }
 
     /// @param rows rows in key order, from a [org.bellwether.storage.SliceEncoder]
     /// @param last whether this is the last slice
     record SnapshotSlice(long transfer, int part, boolean last,
-            byte[] rows) implements OfSnapshot {}
+            byte[] rows) implements OfSnapshot {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V1;
+        }
+    }
 
     /// The sender does not have the snapshot any more; the receiver must start a new transfer.
-    record SnapshotGone(long transfer) implements OfSnapshot {}
+    record SnapshotGone(long transfer) implements OfSnapshot {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V1;
+        }
+    }
 
     /// @param sinceMillis time since the leader last heard from the node; -1 if never
     /// @param catchUp     null if the node is not far behind

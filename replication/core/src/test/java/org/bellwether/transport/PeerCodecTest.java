@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,16 @@ class PeerCodecTest {
         }
         assertTrue(kinds.containsAll(kindsOf(PeerMessage.class)));
         assertTrue(kinds.containsAll(kindsOf(Message.class)));
+    }
+
+    /// The last type of release 0.4.0 is the pong.
+    @Test
+    void newMessageClaimsNoReleasedVersion() {
+        for (var message : new RandomMessages(1, 1).peerMessages()) {
+            int type = PeerCodec.encode(message).toBytes()[PeerCodec.PREFIX_BYTES] & 0xff;
+            assertTrue(type <= PeerCodec.PONG || !message.isKnownIn(RulesVersion.V7),
+                    message::toString);
+        }
     }
 
     private static Set<Class<?>> kindsOf(Class<?> family) {

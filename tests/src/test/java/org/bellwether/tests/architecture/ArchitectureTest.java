@@ -124,7 +124,8 @@ class ArchitectureTest {
             family("redis").uses("redis.key", "redis.string", "redis.hash", "redis.list",
                     "redis.set", "redis.zset", "redis.geo", "redis.stream", "redis.bits",
                     "redis.hyperloglog", "redis.sort", "redis.dump"),
-            module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
+            module("transport").uses("request", "fields", "raft", "storage", "api")
+                    .outside(JDK, SLF4J),
             module("node.bootstrap").uses("api").outside(JDK),
             module("node.loop").outside(JDK),
             module("node.config").uses("memory")

@@ -25,7 +25,7 @@ public final class FailureWatch {
     /// A client may notice only this much later that a stop has closed one of its connections.
     private static final long STOP_AFTERMATH_NANOS = Duration.ofSeconds(60).toNanos();
     /// No node reaches this tick, so the answer is not measured as a round trip.
-    private static final PeerMessage PROBE = new PeerMessage.Ping(Long.MAX_VALUE);
+    static final PeerMessage PROBE = new PeerMessage.Ping(Long.MAX_VALUE);
 
     private final Loop loop;
     private final NodeContext context;

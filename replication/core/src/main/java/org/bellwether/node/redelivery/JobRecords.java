@@ -73,7 +73,7 @@ public final class JobRecords {
     ///                    jobs
     void send(boolean isAfterStop) {
         if (unsent.isEmpty() && !(isAfterStop && hasSeenRecord)) return;
-        parts.tellPeers(RulesVersion.V8, new PeerMessage.JobsRecorded(List.copyOf(unsent)));
+        parts.tellPeers(new PeerMessage.JobsRecorded(List.copyOf(unsent)));
         unsent.clear();
     }
 }

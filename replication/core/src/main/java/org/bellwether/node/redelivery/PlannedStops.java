@@ -7,7 +7,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.bellwether.api.NodeId;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 
 /// Keeps the quorum until all nodes have confirmed their pops, if planned stops are about to end
@@ -39,9 +38,10 @@ public final class PlannedStops {
 
     void ask(Duration timeout, Runnable done) {
         var raft = parts.context().raft();
-        if (raft != null && parts.machine().version() >= RulesVersion.V7) {
+        var request = new PeerMessage.PlannedStop(false);
+        if (raft != null && request.isKnownIn(parts.machine().version())) {
             raft.membership().members().forEach(member -> awaited.add(member.id()));
-            awaited.forEach(node -> send(node, new PeerMessage.PlannedStop(false)));
+            awaited.forEach(node -> send(node, request));
         }
         awaitConsent(parts.platform().loop().nanoTime() + timeout.toNanos(), done);
     }

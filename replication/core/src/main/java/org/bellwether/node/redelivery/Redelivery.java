@@ -146,7 +146,7 @@ public final class Redelivery implements PopTracker {
     @Override
     public void onRequestDropped() {
         failures.noteFailure();
-        parts.tellPeers(RulesVersion.V6, new PeerMessage.RequestDropped());
+        parts.tellPeers(new PeerMessage.RequestDropped());
     }
 
     @Override
@@ -296,7 +296,7 @@ public final class Redelivery implements PopTracker {
     }
 
     private boolean answersPings(NodeId node) {
-        return parts.machine().version() >= RulesVersion.V7
+        return FailureWatch.PROBE.isKnownIn(parts.machine().version())
                 && !node.equals(parts.settings().self());
     }
 
@@ -397,7 +397,7 @@ public final class Redelivery implements PopTracker {
         isStopping = true;
         reports.publish();
         records.send(false);
-        parts.tellPeers(RulesVersion.V6, new PeerMessage.Stopping());
+        parts.tellPeers(new PeerMessage.Stopping());
     }
 
     /// Whether the end of this process would repeat pops that are not in doubt.

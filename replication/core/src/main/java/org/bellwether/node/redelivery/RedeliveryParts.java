@@ -27,9 +27,9 @@ public record RedeliveryParts(NodeSettings settings, Platform platform, NodeCont
     private static final int BATCH_POPS_MAX = 512;
 
     /// Sends a message to all other members, if the cluster has the version that knows it.
-    void tellPeers(int version, PeerMessage message) {
+    void tellPeers(PeerMessage message) {
         var raft = context.raft();
-        if (raft == null || machine.version() < version) return;
+        if (raft == null || !message.isKnownIn(machine.version())) return;
         for (var member : raft.membership().members()) {
             if (!member.id().equals(settings.self())) context.send(member.id(), message);
         }

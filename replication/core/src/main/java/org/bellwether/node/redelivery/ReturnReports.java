@@ -6,7 +6,6 @@ import java.util.Map;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.call.ReturnedJobs;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 
 /// Enters each return into the events of all nodes, and so into their logs. Returns that follow
@@ -47,7 +46,7 @@ public final class ReturnReports {
                     + (count == 1 ? " job to " : " jobs to ") + line.queue + ": "
                     + line.cause.describe(member == null ? "node " + line.node : member.name()));
             record(report);
-            parts.tellPeers(RulesVersion.V8, report);
+            parts.tellPeers(report);
         });
         counts.clear();
         nextNanos = parts.platform().loop().nanoTime() + INTERVAL_NANOS;
