@@ -4,7 +4,6 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.RedisSignature;
-import org.bellwether.api.Setting;
 import org.bellwether.request.RulesVersion;
 
 /// A feature that a cluster has only after `bell upgrade`, if an earlier release has created it. Front ends
@@ -56,11 +55,6 @@ public enum Capability {
             case SEQUENCES, INSPECTION, PUSH_BACK ->
                 cluster.cluster().rules().version() >= RulesVersion.V8;
         };
-    }
-
-    /// Returns the version that an error names if the cluster cannot store this setting yet.
-    public static int versionWith(Setting setting) {
-        return RulesVersion.neededBy(setting);
     }
 
     /// Whether the cluster's transactions can contain this Redis command with these options.

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which settings a cluster file changes.
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 record DeclaredSettings(Declaration file, List<Setting> waiting) {
     static DeclaredSettings of(Declaration file, int rulesVersion) {
         return new DeclaredSettings(file, Stream.of(Setting.values())
-                .filter(setting -> RulesVersion.neededBy(setting) > rulesVersion
+                .filter(setting -> setting.firstVersion() > rulesVersion
                         && !file.valueOf(setting).equals(setting.defaultValue()))
                 .toList());
     }

@@ -87,17 +87,7 @@ public final class RulesVersion {
             case Sequence _, Read.Inspect _ -> V8;
             case Command.StopProgram _, ScriptEdit _, NoteEdit _ -> V5;
             case SettingsEdit(var values) ->
-                values.keySet().stream().mapToInt(RulesVersion::neededBy).max().orElse(V5);
-        };
-    }
-
-    /// Returns the first version in which a cluster can store this setting.
-    public static int neededBy(Setting setting) {
-        return switch (setting) {
-            case REDELIVER_AUTO -> V8;
-            case ALLOW_APP_CONFIG, ALLOW_FLUSHDB, REDELIVER_ALL, REDELIVER_EXCLUDE -> V7;
-            case REDELIVER_PREFIXES -> V6;
-            default -> V5;
+                values.keySet().stream().mapToInt(Setting::firstVersion).max().orElse(V5);
         };
     }
 

@@ -177,16 +177,13 @@ final class ConfigCommand {
         session.auth().store().configure(edit, RespRequest.TIMEOUT, RespRequest.patient(done));
     }
 
-    /// Only the leader evicts, keeps pops and checks the writes of scripts, by its log.
     private static void setLocally(RespNode node, SettingsEdit edit) {
         edit.values().forEach((setting, value) -> {
-            boolean isRedelivery = setting.word().startsWith("redeliver");
-            if ((isRedelivery || setting.word().startsWith("maxmemory") || GUARDS.contains(setting))
-                    && !value.equals(node.settings().get(setting))) {
+            if (setting.needsCommit() && !value.equals(node.settings().get(setting))) {
                 throw new CommandError(failed(setting.word(),
                         Capability.CLUSTER_SETTINGS.isIn(node.store())
                                 ? "it cannot be changed inside a transaction"
-                                : "this needs cluster version " + Capability.versionWith(setting)
+                                : "this needs cluster version " + setting.firstVersion()
                                         + "; see `bell upgrade`"));
             }
         });
