@@ -12,10 +12,13 @@ import org.bellwether.api.NodeView;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.transport.PeerMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Notices failures that can make a worker drop a job which it was sent. That of any node counts: a
 /// worker may record its job through a second connection, which a proxy has routed there.
 public final class FailureWatch {
+    private static final Logger log = LoggerFactory.getLogger(FailureWatch.class);
     /// A node that stands still or is silent for this long has failed.
     private static final long SILENCE_NANOS = Duration.ofMillis(1_500).toNanos();
     /// A proxy sends clients to a failed node until several of its checks have failed.
@@ -74,6 +77,9 @@ public final class FailureWatch {
     }
 
     public void noteFailure() {
+        if (nowNanos >= calmFromNanos)
+            log.debug("redelivery: suspecting a node failure; recent jobs may return if their"
+                    + " workers disconnect");
         calmFromNanos = nowNanos + AFTERMATH_NANOS;
     }
 
@@ -104,6 +110,7 @@ public final class FailureWatch {
         if (step < SILENCE_NANOS) {
             nowNanos += step;
         } else {
+            log.debug("redelivery: this node was paused for {} ms", step / 1_000_000);
             noteOwnFailure();
             // Each stall can cut the connections that have opened since the last one.
             ownFailureStartNanos = nowNanos;
@@ -127,10 +134,13 @@ public final class FailureWatch {
                 heardNanos.merge(id, nowNanos - silence.toNanos(), Math::max);
         }
         heardNanos.forEach((id, heard) -> {
-            if (nowNanos - heard >= SILENCE_NANOS)
+            if (nowNanos - heard >= SILENCE_NANOS) {
+                log.debug("redelivery: node {} has been silent for {} ms", id,
+                        (nowNanos - heard) / 1_000_000);
                 silentNanos.put(id, heard);
-            else
+            } else {
                 silentNanos.remove(id);
+            }
         });
         heardNanos.keySet().removeAll(silentNanos.keySet());
         silentNanos.entrySet()
@@ -175,6 +185,7 @@ public final class FailureWatch {
 
     /// A peer has announced that it stops.
     public void stops(NodeId peer) {
+        log.debug("redelivery: node {} is stopping as planned", peer);
         stopCalmFromNanos = nowNanos + STOP_AFTERMATH_NANOS;
         gone.add(peer);
         heardNanos.remove(peer);
@@ -189,7 +200,10 @@ public final class FailureWatch {
 
     public void disconnected(NodeId peer) {
         linked.remove(peer);
-        if (gone.add(peer) && isMember(peer)) noteFailure();
+        if (gone.add(peer) && isMember(peer)) {
+            log.debug("redelivery: node {} disconnected without announcing a stop", peer);
+            noteFailure();
+        }
         gone.removeIf(id -> !isMember(id));
     }
 }

@@ -14,6 +14,8 @@ import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Goes through the kept pops in this node's tables, and returns those that no node will confirm.
 ///
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Listing a pop loads its elements, so a pass skips the pops that it expects to stay.
 final class OrphanSweep {
+    private static final Logger log = LoggerFactory.getLogger(OrphanSweep.class);
     private static final Duration PAUSE = Duration.ofMillis(250);
     /// Skipping so many pops takes less time than reading one page from the disk.
     private static final int SKIPPED_POPS_MAX = 8_192;
@@ -100,11 +103,19 @@ final class OrphanSweep {
         var call = parts.machine().version() >= RulesVersion.V8
                 ? PopRelease.REDELIVER_POPS
                 : PopRelease.RETURN_POPS;
+        log.debug("redelivery: returning the jobs of {} pops, starting with pop {}, because {}",
+                pops.size(), pops.getFirst().number(), batch.cause.describe("node " + batch.node));
         runningWrites++;
         parts.writes().accept(call.of(pops), outcome -> {
             runningWrites--;
-            if (!(outcome instanceof Outcome.Applied applied)) return;
+            if (!(outcome instanceof Outcome.Applied applied)) {
+                log.debug("redelivery: the return of {} pops failed ({}), and is retried",
+                        pops.size(), outcome.getClass().getSimpleName());
+                return;
+            }
             var jobs = ReturnedJobs.in(applied.result());
+            log.debug("redelivery: returned the jobs of {} pops; {} had already ended", jobs.pops(),
+                    pops.size() - jobs.pops());
             returned += jobs.pops();
             reports.add(batch.node, batch.cause, jobs);
         });

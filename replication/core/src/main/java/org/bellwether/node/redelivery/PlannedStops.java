@@ -1,6 +1,7 @@
 package org.bellwether.node.redelivery;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -8,6 +9,8 @@ import java.util.function.Predicate;
 import org.bellwether.api.NodeId;
 import org.bellwether.raft.Raft;
 import org.bellwether.transport.PeerMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps the quorum until all nodes have confirmed their pops, if planned stops are about to end
 /// it. Otherwise these jobs would return at the next start. Used on the loop only.
@@ -17,6 +20,7 @@ import org.bellwether.transport.PeerMessage;
 /// confirms their pops. So the order and the timing of the stops do not matter. A node that
 /// crashes after it has asked has still failed.
 public final class PlannedStops {
+    private static final Logger log = LoggerFactory.getLogger(PlannedStops.class);
     private final RedeliveryParts parts;
     private final FailureWatch failures;
     /// The running nodes that have asked. Like the next two sets, it can contain this node.
@@ -50,6 +54,9 @@ public final class PlannedStops {
         var loop = parts.platform().loop();
         awaited.removeIf(node -> !isRunning(node));
         if (awaited.isEmpty() || loop.nanoTime() - deadlineNanos >= 0) {
+            if (!awaited.isEmpty())
+                log.debug("redelivery: stopping before the nodes {} have confirmed their pops,"
+                        + " so their jobs may run twice", List.copyOf(awaited));
             done.run();
         } else {
             loop.schedule(parts.settings().cluster().tick(),

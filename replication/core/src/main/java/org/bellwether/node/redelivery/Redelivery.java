@@ -145,6 +145,7 @@ public final class Redelivery implements PopTracker {
 
     @Override
     public void onRequestDropped() {
+        log.debug("redelivery: dropped a request with which a worker may have recorded its job");
         failures.noteFailure();
         parts.tellPeers(new PeerMessage.RequestDropped());
     }
@@ -203,6 +204,9 @@ public final class Redelivery implements PopTracker {
     }
 
     void confirm(PopDelivery pop) {
+        if (pop.state() == State.IN_DOUBT)
+            log.debug("redelivery: confirming pop {}, because its client has outlived the failure",
+                    pop.id.number());
         pop.moveTo(State.CONFIRMING);
         stopTimer(pop);
         toConfirm.add(pop);
@@ -227,6 +231,9 @@ public final class Redelivery implements PopTracker {
             pop.moveTo(State.IN_DOUBT);
             sent.remove(pop);
             inDoubt.add(pop);
+            log.debug("redelivery: pop {} stays unconfirmed, because a node failed or stopped"
+                    + " around its reply; its jobs return if its client disconnects",
+                    pop.id.number());
         } else {
             confirm(pop);
         }
@@ -238,6 +245,8 @@ public final class Redelivery implements PopTracker {
             return;
         }
         giveUp(pop);
+        log.debug("redelivery: the jobs of pop {} will return, because its client disconnected"
+                + " after a node failed or stopped", pop.id.number());
         closedAtRisk.add(pop.id);
         if (closedAtRisk.size() > CLOSED_AT_RISK_MAX) closedAtRisk.removeFirst();
     }
@@ -377,6 +386,8 @@ public final class Redelivery implements PopTracker {
                 batch.forEach(pop -> pop.moveTo(State.CONFIRMED));
                 confirmed += ids.size();
             } else {
+                log.debug("redelivery: the confirmation of {} pops failed ({}), and is retried",
+                        ids.size(), outcome.getClass().getSimpleName());
                 toConfirm.addAll(batch);
             }
         });
@@ -395,6 +406,7 @@ public final class Redelivery implements PopTracker {
     /// process is no failure.
     public void stop() {
         isStopping = true;
+        log.debug("redelivery: this node is stopping with {} unconfirmed pops", known.size());
         reports.publish();
         records.send(false);
         parts.tellPeers(new PeerMessage.Stopping());
