@@ -32,11 +32,11 @@ public record SnapshotHead(long term, Entry membership, CommitMetadata metadata)
         var in = new FieldReader(bytes.array());
         int version = in.u8();
         if (version != VERSION) {
-            throw new IllegalArgumentException("a snapshot's head of version " + version
+            throw new IllegalArgumentException("the snapshot has format version " + version
                     + "; this binary reads version " + VERSION);
         }
         var head = read(in);
-        in.end("a snapshot's head");
+        in.end("a snapshot's header");
         return head;
     }
 

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A caller may send its next request while it is answered, so all loops run over copies.
 public final class SentRequests {
-    private static final String ENTRIES_SKIPPED = "the leader's reply was lost, and this node has"
-            + " not seen all receipts in the log";
+    private static final String ENTRIES_SKIPPED = "the leader's reply was lost, and this node"
+            + " cannot find the write's result in its log";
     /// The leader's own timeouts, for its queue and for the execution, must end first.
     private static final int REPLY_TIMEOUTS = 3;
 

@@ -99,7 +99,8 @@ final class LeaderSessions {
         if (blocking == null || refusal != null || !queues.hasRoomFor(blocking)) {
             outbox.add(session, new WaitReply.Removed(enter.id(), refusal != null
                     ? new Outcome.Refused(refusal)
-                    : new Outcome.Overloaded(Busy.FULL, "the waiting commands of all nodes take "
+                    : new Outcome.Overloaded(Busy.FULL,
+                            "the blocked commands of all nodes have reached their limit of "
                             + Limits.LEADER_WAITS_BYTES_MAX + " bytes")));
             return;
         }

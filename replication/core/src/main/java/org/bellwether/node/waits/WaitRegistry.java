@@ -85,7 +85,7 @@ final class WaitRegistry {
             } else if (Math.min(overdue, parts.host().stalledNanos()) > Limits.WAIT_LEADER_TIMEOUT
                     .toNanos()) {
                 wait.answer(new Outcome.Overloaded(Busy.NO_LEADER,
-                        "no leader confirmed in time that there is nothing to take"));
+                        "no leader confirmed in time that the keys are empty; try again"));
             } else {
                 byDueTime.remove(wait);
                 wait.dueNanos = now + 1 + overdue / RETRY_PART

@@ -49,8 +49,9 @@ public final class Waits {
             return Wait.ENDED;
         }
         if (!registry.hasRoomFor(call)) {
-            reply.accept(new Outcome.Overloaded(Busy.FULL, "the waiting commands of this node take "
-                    + Limits.WAITS_BYTES_MAX + " bytes"));
+            reply.accept(new Outcome.Overloaded(Busy.FULL,
+                    "the blocked commands of this node have reached their limit of "
+                            + Limits.WAITS_BYTES_MAX + " bytes"));
             return Wait.ENDED;
         }
         if (!call.call().signature().writes()) return reads.add(call, consistency, reply);

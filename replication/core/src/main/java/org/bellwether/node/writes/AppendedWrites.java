@@ -207,7 +207,8 @@ public final class AppendedWrites {
     /// A snapshot does not show which entries up to its index were committed.
     void snapshotInstalled(Position at) {
         if (entries.stream().anyMatch(entry -> entry.at().index() <= at.index()))
-            abandon(UnknownOutcomes.Cause.SNAPSHOT, "a snapshot has replaced the write's entry");
+            abandon(UnknownOutcomes.Cause.SNAPSHOT,
+                    "this node caught up from a snapshot, which does not show the write's result");
         reachedTerm(at.term());
     }
 
@@ -225,7 +226,7 @@ public final class AppendedWrites {
                     continue;
                 unknown.answer(write, UnknownOutcomes.Cause.TIMEOUT, write.ack == Ack.LEADER
                         ? "the leader's disk did not confirm the write in time"
-                        : "no majority confirmed the write in time");
+                        : "no quorum confirmed the write in time");
             }
         }
         for (var waiting : awaitingAllVoters) {

@@ -18,7 +18,7 @@ import org.bellwether.node.requests.TimeoutCheck;
 /// that can still be committed, so a caller that gets an error knows that nothing happened.
 public final class Inbox {
     static final Outcome LOST_WITH_LEADERSHIP = new Outcome.Overloaded(Busy.NO_LEADER,
-            "no majority confirmed the leader");
+            "no quorum confirmed the leader; try again");
 
     /// Rejecting a smaller write frees too little.
     private static final int SHED_BYTES_MIN = 1 << 20;

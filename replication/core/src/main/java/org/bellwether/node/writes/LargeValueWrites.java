@@ -45,7 +45,7 @@ public final class LargeValueWrites {
     private static final int WAITING_MAX = 1_024;
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
-            "the pieces of the value were not replicated in time");
+            "the large value was not replicated in time; try again");
     private static final Outcome NO_LEADER = new Outcome.Overloaded(Busy.NO_LEADER,
             "no leader accepted the write in time");
     /// Stands in for the ID of an upload while its last command is checked against the limits.
@@ -135,7 +135,7 @@ public final class LargeValueWrites {
             Consumer<? super Outcome> reply) {
         if (waiting.size() >= WAITING_MAX && PatientCaller.patienceOf(reply) == 0) {
             reply.accept(
-                    new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " long values are waiting"));
+                    new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " large values are waiting"));
             return;
         }
         // The leader alone cannot know that the pieces are still there.

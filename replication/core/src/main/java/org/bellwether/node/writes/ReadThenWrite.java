@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// is unchanged; otherwise it reads again.
 final class ReadThenWrite implements PatientCaller {
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
-            "the long value could not be read and changed in time");
+            "the large value could not be read and changed in time; try again");
 
     private final KeyValueStore store;
     private final Loop loop;

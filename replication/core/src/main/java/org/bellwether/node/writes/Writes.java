@@ -356,7 +356,7 @@ public final class Writes {
     public void abandonAppended() {
         dropLayers();
         stages.appended.abandon(UnknownOutcomes.Cause.SNAPSHOT,
-                "this node's data is not the majority's");
+                "this node's data differs from that of the other nodes; use another node");
     }
 
     // Failures and time.
