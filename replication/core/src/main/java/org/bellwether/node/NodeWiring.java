@@ -180,7 +180,8 @@ final class NodeWiring {
                 cycles::store);
         this.waits = new Waits(
                 new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
-                        limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait, checks));
+                        limits, sent, () -> grace.isActive(loop.nanoTime()), queues::onWait,
+                        checks));
         this.progress = new QuorumProgress(parts, this);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events, node);
         this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context, events,

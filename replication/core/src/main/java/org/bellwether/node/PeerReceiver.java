@@ -25,7 +25,8 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
         ClusterMonitor cluster, Writes writes, StateMaintenance maintenance, TermChanges terms,
         ClusterTime time, Broadcast broadcast, Waits waits, PeerSender sender,
         MessageAssembler assembler, MemberHeaps heaps, Machine machine,
-        QueueMonitor queues, Redelivery redelivery, MessageVersionCheck versions) implements Transport.Receiver {
+        QueueMonitor queues, Redelivery redelivery,
+        MessageVersionCheck versions) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {

@@ -81,7 +81,6 @@ public sealed interface PeerMessage {
             return oldestUnanswered != NO_RECEIPTS;
         }
 
-
         @Override
         public int firstVersion() {
             if (!callers.isEmpty()) return RulesVersion.V8;

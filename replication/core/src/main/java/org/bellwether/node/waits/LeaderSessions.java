@@ -101,7 +101,7 @@ final class LeaderSessions {
                     ? new Outcome.Refused(refusal)
                     : new Outcome.Overloaded(Busy.FULL,
                             "the blocked commands of all nodes have reached their limit of "
-                            + Limits.LEADER_WAITS_BYTES_MAX + " bytes")));
+                                    + Limits.LEADER_WAITS_BYTES_MAX + " bytes")));
             return;
         }
         var call = new QueuedCall(session, enter, blocking, placeOf(session, enter), serial++);

@@ -45,6 +45,5 @@ interface Execution {
     /// Called before this leader hands leadership over.
     default void beforeTransfer() {}
 
-
     default void checkInvariants() {}
 }
