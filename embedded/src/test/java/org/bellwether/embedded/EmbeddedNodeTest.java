@@ -10,7 +10,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +39,7 @@ import org.bellwether.frontend.security.User;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -237,12 +237,8 @@ class EmbeddedNodeTest {
         var http = "127.0.0.1:" + Ports.row(1);
         var node = add(EmbeddedNode.create(config(1).http(http)));
         client(node).put(KEY, VALUE).join();
-        try (var browser = HttpClient.newHttpClient()) {
-            var answer = browser.send(
-                    HttpRequest.newBuilder(URI.create("http://" + http + "/v1/kv/key")).build(),
-                    BodyHandlers.ofString());
-            assertEquals("value", answer.body());
-        }
+        var request = TestHttp.request("GET", URI.create("http://" + http + "/v1/kv/key"), "");
+        assertEquals("value", TestHttp.once(request).body());
     }
 
     @Test

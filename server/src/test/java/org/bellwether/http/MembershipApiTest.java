@@ -10,12 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,6 +27,7 @@ import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -48,8 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MembershipApiTest {
     private static final Jsonb JSON = Jsonb.builder().build();
 
-    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .build();
+    private final TestHttp client = new TestHttp();
     private final AtomicInteger unique = new AtomicInteger();
     private final List<Server> servers = new ArrayList<>();
     /// Bound, but not listening: connections to the nodes that never start are refused, and no other program gets their
@@ -390,10 +385,8 @@ class MembershipApiTest {
     }
 
     private HttpResponse<String> ask(Server server, String method, String target) {
-        var request = HttpRequest.newBuilder(URI.create("http://" + server.self().http() + target))
-                .timeout(TestServer.HANG).method(method, BodyPublishers.noBody()).build();
         try {
-            return client.send(request, BodyHandlers.ofString());
+            return client.send(TestHttp.request(method, server.self().http(), target));
         } catch (IOException broken) {
             throw new AssertionError(broken);
         } catch (InterruptedException ended) {

@@ -8,11 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +27,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +45,7 @@ class MetricsTest {
     private static final Pattern METRIC = Pattern
             .compile("\\b(bellwether|jvm|process)_[a-z0-9_]+\\b");
 
-    private final HttpClient client = HttpClient.newHttpClient();
+    private final TestHttp client = new TestHttp();
     private final List<Server> servers = new ArrayList<>();
 
     @BeforeAll
@@ -83,7 +82,7 @@ class MetricsTest {
     @AfterAll
     void stop() {
         servers.forEach(Server::close);
-        client.shutdownNow();
+        client.close();
     }
 
     private HttpResponse<String> get(Server server, String target, String... headers)
@@ -94,7 +93,7 @@ class MetricsTest {
     private HttpResponse<String> send(HttpRequest.Builder request, String... headers)
             throws Exception {
         if (headers.length > 0) request.headers(headers);
-        return client.send(request.build(), BodyHandlers.ofString());
+        return client.send(request);
     }
 
     private static URI uri(Server server, String target) {

@@ -2,10 +2,6 @@ package org.bellwether.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
@@ -13,6 +9,7 @@ import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,9 +33,8 @@ class UnprotectedPortsTest {
                 .withResp(new Address("127.0.0.1", ports + 2), null, Consistency.LINEARIZABLE,
                         hasPassword ? PortPassword.of("secret") : null);
         Bootstrap.createSingleNodeCluster(config, "n1", 1);
-        try (var _ = Server.start(config, _ -> {}); var client = HttpClient.newHttpClient()) {
-            var request = HttpRequest.newBuilder(URI.create("http://" + http + "/v1/cluster"));
-            var status = client.send(request.build(), BodyHandlers.ofString()).body();
+        try (var _ = Server.start(config, _ -> {})) {
+            var status = TestHttp.once(TestHttp.request("GET", http, "/v1/cluster")).body();
             assertEquals(warns, status.contains("keys are open on --peer " + peer + ";"), status);
         }
     }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -24,6 +23,7 @@ import org.bellwether.etcd.proto.WatchRequest;
 import org.bellwether.etcd.proto.WatchResponse;
 import org.bellwether.etcd.rpc.JsonMessages;
 import org.bellwether.etcd.store.EtcdTerms;
+import org.bellwether.testing.TestHttp;
 
 /// A client of the JSON gateway, which shows the answers as they are.
 public final class Gateway implements AutoCloseable {
@@ -32,8 +32,7 @@ public final class Gateway implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 60_000;
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .build();
+    private final TestHttp http = new TestHttp();
     private final Address address;
 
     public Gateway(Address address) {
@@ -57,7 +56,7 @@ public final class Gateway implements AutoCloseable {
     public <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
         var sent = request.build();
         try {
-            return http.sendAsync(sent, body)
+            return http.sendAsync(request, body)
                     .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException failed) {
             throw new CompletionException("no answer to " + sent, failed.getCause());
@@ -69,7 +68,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     public CompletableFuture<HttpResponse<String>> begin(String path, Message request) {
-        return http.sendAsync(request(path, JsonMessages.print(request)).build(),
+        return http.sendAsync(request(path, JsonMessages.print(request)),
                 HttpResponse.BodyHandlers.ofString());
     }
 
@@ -99,6 +98,6 @@ public final class Gateway implements AutoCloseable {
 
     @Override
     public void close() {
-        http.shutdownNow();
+        http.close();
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -29,6 +28,7 @@ import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.Certificates;
+import org.bellwether.testing.TestHttp;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,8 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Ranges, transactions, leases and watches as docs/coordination.md describes them.
 @Timeout(120)
 class CoordinationHttpTest {
-    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .build();
+    private final TestHttp client = new TestHttp();
     private TestServer server;
 
     @BeforeEach
@@ -50,7 +49,7 @@ class CoordinationHttpTest {
 
     @AfterEach
     void stop() throws Exception {
-        client.shutdownNow();
+        client.close();
         server.close();
     }
 
@@ -78,8 +77,7 @@ class CoordinationHttpTest {
 
     private Iterator<String> watch(String query, String... headers) throws Exception {
         var request = HttpRequest.newBuilder(server.uri("/v1/watch?" + query));
-        var response = client.send(
-                (headers.length == 0 ? request : request.headers(headers)).build(),
+        var response = client.send(headers.length == 0 ? request : request.headers(headers),
                 BodyHandlers.ofLines());
         assertEquals(200, response.statusCode());
         return response.body().filter(line -> !line.contains("progress")).iterator();
@@ -251,7 +249,7 @@ class CoordinationHttpTest {
         putAll("k");
         assertEquals(304, server.get("/v1/kv/k?wait=100ms", "If-None-Match", "\"1\"").statusCode());
         var poll = client.sendAsync(HttpRequest.newBuilder(server.uri("/v1/kv/k?wait=60s"))
-                .header("If-None-Match", "\"1\"").build(), BodyHandlers.ofString());
+                .header("If-None-Match", "\"1\""), BodyHandlers.ofString());
         server.put("/v1/kv/k", "new");
         assertEquals("new", poll.get().body());
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -62,6 +61,7 @@ import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.MemoryNetwork;
 import org.jspecify.annotations.Nullable;
 
@@ -84,8 +84,7 @@ final class TestServer implements AutoCloseable {
     private final NodeSecurity security;
     private final HttpServer http;
     final StoreFutures store;
-    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .build();
+    private final TestHttp client = new TestHttp();
 
     /// @param kind of the event loop; null for that of the test class
     record Setup(int members, Limits limits, HttpTimeouts timeouts, long heldBytesMax,
@@ -254,11 +253,7 @@ final class TestServer implements AutoCloseable {
 
     HttpResponse<String> send(String method, String path, String body,
             UnaryOperator<HttpRequest.Builder> more) throws Exception {
-        var publisher = body.isEmpty()
-                ? HttpRequest.BodyPublishers.noBody()
-                : HttpRequest.BodyPublishers.ofString(body);
-        return client.send(more.apply(HttpRequest.newBuilder(uri(path)).timeout(HANG)
-                .method(method, publisher)).build(), HttpResponse.BodyHandlers.ofString());
+        return client.send(more.apply(TestHttp.request(method, uri(path), body)));
     }
 
     HttpResponse<String> put(String path, String body, String... headers) throws Exception {

@@ -4,10 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +18,7 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,11 +101,6 @@ abstract class SingleNodeFixture {
     }
 
     String http(String method, String path) throws IOException, InterruptedException {
-        try (var client = HttpClient.newHttpClient()) {
-            return client.send(
-                    HttpRequest.newBuilder(URI.create("http://" + Restores.address(port) + path))
-                            .method(method, HttpRequest.BodyPublishers.noBody()).build(),
-                    BodyHandlers.ofString()).body();
-        }
+        return TestHttp.once(TestHttp.request(method, Restores.address(port), path)).body();
     }
 }

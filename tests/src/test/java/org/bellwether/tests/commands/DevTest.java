@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
@@ -95,11 +94,11 @@ class DevTest {
     void pagesOfAllowedSitesCanUseTheNodes(@TempDir Path dir) throws Exception {
         var site = "http://localhost:3000";
         try (var dev = BellProcess.startIn(List.of("env", "BELLWETHER_HTTP_ORIGINS=" + site),
-                arguments(dir, "--nodes", "1")); var client = HttpClient.newHttpClient()) {
+                arguments(dir, "--nodes", "1"))) {
             dev.awaitLine("ready");
             var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports + "/livez"))
-                    .header("Origin", site).build();
-            var response = client.send(request, HttpResponse.BodyHandlers.discarding());
+                    .header("Origin", site);
+            var response = TestHttp.once(request);
             assertEquals(Optional.of(site),
                     response.headers().firstValue("Access-Control-Allow-Origin"));
         }

@@ -6,12 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.util.List;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
@@ -68,12 +65,9 @@ class ClusterPagesTest extends InBrowser {
             // Only pages of the nodes may use the controls.
             var controls = browser
                     .evaluate("fetch('/ui/dev.json').then(r => r.json()).then(j => j.controls)");
-            try (var client = HttpClient.newHttpClient()) {
-                var request = HttpRequest.newBuilder(URI.create(controls + "/nodes/n1/kill"))
-                        .header("Origin", "http://127.0.0.1:1").POST(BodyPublishers.noBody())
-                        .build();
-                assertEquals(403, client.send(request, BodyHandlers.discarding()).statusCode());
-            }
+            var request = TestHttp.request("POST", URI.create(controls + "/nodes/n1/kill"), "")
+                    .header("Origin", "http://127.0.0.1:1");
+            assertEquals(403, TestHttp.once(request).statusCode());
         }
     }
 

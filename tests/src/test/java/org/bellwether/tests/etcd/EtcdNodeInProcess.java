@@ -2,8 +2,6 @@ package org.bellwether.tests.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +14,7 @@ import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
@@ -54,8 +53,7 @@ final class EtcdNodeInProcess implements AutoCloseable {
     /// @param headers names and values
     HttpResponse<String> ask(String line, String body, String... headers) {
         var words = line.split(" ", 2);
-        var request = HttpRequest.newBuilder(URI.create("http://" + http + words[1]))
-                .method(words[0], HttpRequest.BodyPublishers.ofString(body));
+        var request = TestHttp.request(words[0], http, words[1], body);
         return gateway.send(headers.length == 0 ? request : request.headers(headers),
                 HttpResponse.BodyHandlers.ofString());
     }

@@ -8,17 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.bellwether.api.Address;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Browser;
@@ -35,15 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 class CoordinationFailoverTest {
     private static final int WRITES = 300;
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .build();
+    private final TestHttp http = new TestHttp();
 
     @TempDir
     Path dir;
 
     @AfterEach
     void stop() {
-        http.shutdownNow();
+        http.close();
     }
 
     /// The page reports the values that it has seen to the test's own server.
@@ -66,12 +61,9 @@ class CoordinationFailoverTest {
             int number = i;
             Await.until("addition " + i, () -> cluster.nodes().stream().anyMatch(node -> {
                 try {
-                    var response = http.send(HttpRequest
-                            .newBuilder(
-                                    URI.create("http://" + cluster.http(node) + "/v1/kv/n?op=incr"))
-                            .header("Idempotency-Key", "add " + number)
-                            .POST(BodyPublishers.noBody())
-                            .build(), BodyHandlers.ofString());
+                    var response = http
+                            .send(TestHttp.request("POST", cluster.http(node), "/v1/kv/n?op=incr")
+                                    .header("Idempotency-Key", "add " + number));
                     if (response.statusCode() != 200) return false;
                     assertTrue(response.body().endsWith("\"value\":" + number + "}"),
                             response.body());

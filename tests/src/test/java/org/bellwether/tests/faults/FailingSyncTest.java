@@ -5,14 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.FaultyDisks;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A disk whose sync fails.
 @Tag("integration")
 class FailingSyncTest {
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final TestHttp HTTP = new TestHttp();
     private final int port = Ports.row(2);
 
     @TempDir
@@ -44,8 +43,7 @@ class FailingSyncTest {
 
     private int put(String key) throws InterruptedException {
         try {
-            return HTTP.send(key(key).PUT(BodyPublishers.ofString("value")).build(),
-                    BodyHandlers.ofString()).statusCode();
+            return HTTP.send(key(key).PUT(BodyPublishers.ofString("value"))).statusCode();
         } catch (IOException gone) {
             return 0;
         }
@@ -74,8 +72,7 @@ class FailingSyncTest {
             node.awaitLine("serving");
             Await.until("the write before", () -> {
                 try {
-                    return HTTP.send(key("before").build(), BodyHandlers.ofString())
-                            .statusCode() == 200;
+                    return HTTP.send(key("before")).statusCode() == 200;
                 } catch (IOException notYet) {
                     return false;
                 } catch (InterruptedException ended) {

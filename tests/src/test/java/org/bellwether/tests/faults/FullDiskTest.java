@@ -4,13 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import org.bellwether.api.Address;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.SmallDisk;
@@ -24,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class FullDiskTest {
     private static final int VALUE_BYTES = 200_000;
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final TestHttp HTTP = new TestHttp();
     private final int port = Ports.row(4);
 
     @TempDir
@@ -37,10 +34,8 @@ class FullDiskTest {
 
     private static HttpResponse<String> send(String method, int port, String key, String value)
             throws IOException, InterruptedException {
-        return HTTP.send(HttpRequest
-                .newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/kv/" + key
-                        + "?timeout=2s"))
-                .method(method, BodyPublishers.ofString(value)).build(), BodyHandlers.ofString());
+        return HTTP.send(TestHttp.request(method, new Address("127.0.0.1", port),
+                "/v1/kv/" + key + "?timeout=2s", value));
     }
 
     private static int put(int port, String key, String value) {

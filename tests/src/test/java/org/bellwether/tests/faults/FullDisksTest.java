@@ -5,14 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +17,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeClient.Answer;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.SmallDisk;
@@ -45,7 +41,7 @@ class FullDisksTest {
     private final List<BellProcess> nodes = new ArrayList<>();
     /// The acknowledged writes.
     private final Map<String, String> written = new TreeMap<>();
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final TestHttp http = new TestHttp();
     private SmallDisk disk = new SmallDisk(Path.of("."));
     private int keys;
 
@@ -85,9 +81,7 @@ class FullDisksTest {
 
     private HttpResponse<byte[]> send(int node, String method, String target, String body) {
         try {
-            return http.send(HttpRequest.newBuilder(URI.create("http://" + http(node) + target))
-                    .timeout(Duration.ofSeconds(20))
-                    .method(method, BodyPublishers.ofString(body)).build(),
+            return http.send(TestHttp.request(method, http(node), target, body),
                     BodyHandlers.ofByteArray());
         } catch (IOException broken) {
             throw new AssertionError("every node must go on: " + nodes.get(node).text(), broken);

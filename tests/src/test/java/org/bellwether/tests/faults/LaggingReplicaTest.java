@@ -5,13 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.server.config.StartException;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;
@@ -23,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class LaggingReplicaTest {
     private static final String LARGE = "v".repeat(500_000);
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final TestHttp HTTP = new TestHttp();
 
     private static void fill(TestCluster cluster, int through, int count) {
         for (int i = 0; i < count; i++)
@@ -106,7 +103,6 @@ class LaggingReplicaTest {
     }
 
     private static String get(TestCluster cluster, int node, String key) throws Exception {
-        var uri = URI.create("http://" + cluster.http(node) + "/v1/kv/" + key);
-        return HTTP.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+        return HTTP.send(TestHttp.request("GET", cluster.http(node), "/v1/kv/" + key)).body();
     }
 }

@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RottenDiskTest {
     private static final int KEYS = 60;
     private static final int VALUE_BYTES = 500_000;
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final TestHttp HTTP = new TestHttp();
     private final int port = Ports.row(2);
 
     @TempDir
@@ -61,8 +60,8 @@ class RottenDiskTest {
                 "--log-keep-time", "0s")) {
             node.awaitLine("serving");
             for (int i = 0; i < 4 * KEYS; i++) {
-                var put = key(i % KEYS).PUT(BodyPublishers.ofString(value(i % KEYS))).build();
-                assertTrue(HTTP.send(put, BodyHandlers.ofString()).statusCode() < 300);
+                var put = key(i % KEYS).PUT(BodyPublishers.ofString(value(i % KEYS)));
+                assertTrue(HTTP.send(put).statusCode() < 300);
             }
             Await.until("a compacted log",
                     () -> Files.exists(folder.resolve("log/base")));
@@ -107,8 +106,8 @@ class RottenDiskTest {
         try (var node = BellProcess.start("serve", "--new", "--dir", folder.toString(), "--http",
                 "127.0.0.1:" + port, "--peer", "127.0.0.1:" + (port + 1))) {
             node.awaitLine("serving");
-            var put = key(0).PUT(BodyPublishers.ofString(value(0))).build();
-            assertEquals(201, HTTP.send(put, BodyHandlers.ofString()).statusCode());
+            var put = key(0).PUT(BodyPublishers.ofString(value(0)));
+            assertEquals(201, HTTP.send(put).statusCode());
             try (var states = Files.list(folder.resolve("tables"))) {
                 var state = states.filter(each -> each.getFileName().toString()
                         .startsWith("state-")).findFirst().orElseThrow();
@@ -129,8 +128,7 @@ class RottenDiskTest {
     /// Whether the node answers.
     private boolean writes(int key) throws InterruptedException {
         try {
-            HTTP.send(key(key).PUT(BodyPublishers.ofString(value(key))).build(),
-                    BodyHandlers.discarding());
+            HTTP.send(key(key).PUT(BodyPublishers.ofString(value(key))));
             return true;
         } catch (IOException gone) {
             return false;
@@ -142,7 +140,7 @@ class RottenDiskTest {
         int told = 0;
         for (int i = 0; i < KEYS; i++) {
             try {
-                var answer = HTTP.send(key(i).build(), BodyHandlers.ofString());
+                var answer = HTTP.send(key(i));
                 if (answer.statusCode() == 200)
                     assertEquals(value(i), answer.body());
                 else

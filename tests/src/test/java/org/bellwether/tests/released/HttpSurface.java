@@ -8,10 +8,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.StringEntry;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
@@ -32,6 +28,7 @@ import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.exchange.Routes;
 import org.bellwether.http.routes.KeyValueRoutes;
 import org.bellwether.http.routes.NodeSecurity;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.SampleStore;
 
 /// The HTTP routes, with the JSON fields of their answers, and our own headers. The answers come from an HTTP
@@ -43,7 +40,7 @@ final class HttpSurface implements AutoCloseable {
 
     private final MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(1,
             NioIoHandler.newFactory());
-    private final HttpClient client = HttpClient.newHttpClient();
+    private final TestHttp client = new TestHttp();
     private final SortedSet<String> lines = new TreeSet<>();
     private final Address server;
 
@@ -106,14 +103,13 @@ final class HttpSurface implements AutoCloseable {
     }
 
     private HttpResponse<byte[]> ask(String method, String target) throws Exception {
-        return client.send(HttpRequest.newBuilder(URI.create("http://" + server + target))
-                .header("Accept", "application/json")
-                .method(method, BodyPublishers.ofString("a")).build(), BodyHandlers.ofByteArray());
+        return client.send(TestHttp.request(method, server, target, "a")
+                .header("Accept", "application/json"), BodyHandlers.ofByteArray());
     }
 
     @Override
     public void close() {
-        client.shutdownNow();
+        client.close();
         var _ = loops.shutdownGracefully();
     }
 }
