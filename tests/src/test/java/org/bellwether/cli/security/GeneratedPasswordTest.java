@@ -15,6 +15,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.LocalServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +30,9 @@ class GeneratedPasswordTest {
 
     @Test
     void passwordIsPrintedAlthoughTheReplyIsLost() throws Exception {
-        try (var nodes = new NodesInProcess(dir);
+        try (var nodes = new LocalServers(dir);
                 var relay = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            nodes.startCluster(3);
             var node = nodes.http(1);
             Thread.startVirtualThread(() -> accept(relay, node));
             Await.until("all nodes",

@@ -29,7 +29,9 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Shell;
 import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.server.Server;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.tests.harness.Terminal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,15 +54,17 @@ import redis.clients.jedis.exceptions.JedisException;
 class SecureCommandsTest {
     @TempDir
     static Path dir;
-    private NodesInProcess nodes;
+    private LocalServers nodes;
+    private List<Server> servers;
     private Thread writer;
     private volatile boolean writes = true;
     private final Set<Bytes> acknowledged = ConcurrentHashMap.newKeySet();
 
     @BeforeAll
     void start() throws Exception {
-        nodes = new NodesInProcess(dir);
-        var client = nodes.client(2);
+        nodes = new LocalServers(dir);
+        servers = nodes.startCluster(3);
+        var client = servers.get(1).client(Runnable::run);
         writer = Thread.ofPlatform().daemon().start(() -> {
             for (int i = 0; writes; i++) {
                 var key = Bytes.utf8("written:" + i);
@@ -257,8 +261,8 @@ class SecureCommandsTest {
                     .run(words(node, "status" + as("admin", "admin"))).contains("cannot prove"));
             bell(Exit.OK, node, "status" + withNew);
         }
-        nodes.stop(3);
-        nodes.start(3);
+        servers.getLast().close();
+        nodes.startWithResp(3);
         assertEquals("one", bell(Exit.OK, 3, "get app:1"));
     }
 

@@ -12,17 +12,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
@@ -70,9 +69,9 @@ public final class Restores {
         int port = Ports.row(3);
         var folder = dir.resolve("restored" + ++count);
         var storage = count % 2 == 0 ? StorageKind.ROCKSDB : StorageKind.MEMORY;
-        var config = new ServerConfig(folder, address(port), address(port + 1), false)
-                .withStorage(storage)
-                .withResp(address(port + 2), null, Consistency.LINEARIZABLE, null);
+        var config = LocalServers
+                .config(folder, address(port), address(port + 1), address(port + 2))
+                .withStorage(storage);
         Typed.run(Exit.OK, Stream.of(List.of("restore", "--from", from, "--dir", folder.toString(),
                 "--storage", storage.label(), "--http", address(port).toString(), "--peer",
                 address(port + 1).toString()), options, List.of(more))

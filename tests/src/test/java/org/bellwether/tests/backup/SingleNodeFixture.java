@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.bellwether.api.Consistency;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.disk.Folders;
@@ -17,9 +16,9 @@ import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
@@ -35,18 +34,14 @@ abstract class SingleNodeFixture {
         var folder = dir.resolve("n1");
         var http = Restores.address(port);
         var peer = Restores.address(port + 1);
-        if (!Files.exists(folder))
-            Bootstrap.createCluster(List.of(new Bootstrap.Founder(folder, "n1", http, peer)));
-        var usual = new ServerConfig(folder, http, peer, false).withStorage(StorageKind.MEMORY)
-                .withResp(Restores.address(port + 2), null, Consistency.LINEARIZABLE, null)
-                .withRespFlush();
+        var usual = LocalServers.config(folder, http, peer, Restores.address(port + 2))
+                .withStorage(StorageKind.MEMORY).withRespFlush();
         var eager = new MaintenanceConfig(1 << 20, Duration.ofMillis(200), 0, Duration.ZERO,
                 logBytesMax,
                 Duration.ofSeconds(1), 128 << 10, 0);
-        return Server.start(
+        return LocalServers.startSingle(
                 new ServerConfig(folder, usual.endpoints(), usual.security(), usual.storage(),
-                        usual.memory(), usual.cluster(), eager, usual.limits(), usual.placement()),
-                Throwable::printStackTrace);
+                        usual.memory(), usual.cluster(), eager, usual.limits(), usual.placement()));
     }
 
     Jedis connect() {

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.Credentials;
 import org.bellwether.cli.client.NodeClient;
@@ -21,9 +20,8 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,10 +47,8 @@ class QueuesCommandTest {
 
     @BeforeEach
     void start() throws Exception {
-        var config = new ServerConfig(dir.resolve("n1"), address(0), address(1), false)
-                .withResp(address(2), null, Consistency.LINEARIZABLE, null);
-        Bootstrap.createSingleNodeCluster(config, "n1");
-        server = Server.start(config, _ -> {});
+        server = LocalServers.startSingle(
+                LocalServers.config(dir.resolve("n1"), address(0), address(1), address(2)));
         var http = new NodeClient(List.of(address(0)), TIMEOUT);
         Await.until("the node", () -> http.ask(Call.get("/readyz")).status() == 200);
         Await.until("the newest rules", () -> Typed.run("upgrade", "--node", address(0).toString())

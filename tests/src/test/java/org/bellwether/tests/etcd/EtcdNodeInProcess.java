@@ -7,15 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
 import org.bellwether.etcd.EtcdPort;
 import org.bellwether.etcd.Gateway;
 import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 
@@ -36,12 +34,9 @@ final class EtcdNodeInProcess implements AutoCloseable {
         address = new Address("127.0.0.1", port);
         resp = new Address("127.0.0.1", port + 1);
         http = new Address("127.0.0.1", port + 2);
-        var config = new ServerConfig(dir, http, new Address("127.0.0.1", port + 3), false)
-                .withResp(resp, null, Consistency.LINEARIZABLE, null)
+        var config = LocalServers.config(dir, http, new Address("127.0.0.1", port + 3), resp)
                 .withFrontEnd(EtcdPort.at(address, null, List.of()));
-        if (!Bootstrap.isNode(dir)) Bootstrap.createSingleNodeCluster(config, "n1", 1);
-        server = Server.start(config, _ -> {
-        });
+        server = LocalServers.startSingle(config);
         gateway = new Gateway(address);
         Await.until("the port to be announced",
                 () -> gateway.post("cluster/member/list", "").body().contains("clientURLs"));

@@ -3,14 +3,12 @@ package org.bellwether.tests.moving;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
 import org.bellwether.cli.Typed;
 import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 
@@ -28,11 +26,8 @@ final class ImportNode implements AutoCloseable {
     ImportNode(Path dir, int port) throws StartException {
         resp = new Address("127.0.0.1", port);
         http = new Address("127.0.0.1", port + 1);
-        var config = new ServerConfig(dir, http, new Address("127.0.0.1", port + 2), false)
-                .withResp(resp, null, Consistency.LINEARIZABLE, null);
-        Bootstrap.createSingleNodeCluster(config, "n1", 1);
-        server = Server.start(config, _ -> {
-        });
+        var peer = new Address("127.0.0.1", port + 2);
+        server = LocalServers.startSingle(LocalServers.config(dir, http, peer, resp));
         Await.until("the node",
                 () -> Typed.run(withNode("import", "status")).contains("imports nothing"));
     }
