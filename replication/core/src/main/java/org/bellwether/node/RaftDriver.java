@@ -57,6 +57,7 @@ final class RaftDriver implements LogWriter.Owner {
     private final ClusterMonitor cluster;
     private final StateMaintenance maintenance;
     private final LeaderStrain strain;
+    private final ElectionLog elections;
     private final int appendsInFlightMax;
     /// While memory is short, a follower postpones appends once its entries take this many bytes.
     private final long backlogBytesMax;
@@ -92,6 +93,7 @@ final class RaftDriver implements LogWriter.Owner {
         this.terms = terms;
         this.cluster = cluster;
         this.maintenance = maintenance;
+        this.elections = new ElectionLog(settings.self(), raft);
         this.strain = new LeaderStrain(settings, context, transport, cluster.throttling());
     }
 
@@ -116,6 +118,7 @@ final class RaftDriver implements LogWriter.Owner {
             reportAndHalt(leader, lost, LINK_WAITS_MAX);
             return;
         }
+        elections.afterEvent(event, effects);
         reads.afterEvent(raft, began);
         perform(effects);
         if (writes.isWaiting()) scheduleTurn();

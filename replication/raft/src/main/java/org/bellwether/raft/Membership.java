@@ -83,6 +83,12 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
         return null;
     }
 
+    /// Names a node in a message, by its ID if it is no member.
+    public String nameOf(NodeId id) {
+        var member = find(id);
+        return member == null ? "node " + id : member.name();
+    }
+
     /// The member that joined with this nonce; null if there is none.
     public @Nullable NodeId joinedBy(UUID nonce) {
         for (var entry : nonces.entrySet()) {

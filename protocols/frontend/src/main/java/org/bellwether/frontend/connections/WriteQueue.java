@@ -21,6 +21,8 @@ import org.bellwether.api.Sequence;
 import org.bellwether.api.WriteCaller;
 import org.bellwether.request.RequestDescription;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Limits the writes of one port's clients that are in the store at the same time. Further writes
 /// wait here instead of being refused, and [ClientWrites] stops reading their connections. The
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// Incomplete large requests also take memory. Above a limit, or while complete ones wait, their
 /// connections pause, and then finish their requests a few at a time.
 public final class WriteQueue {
+    private static final Logger log = LoggerFactory.getLogger(WriteQueue.class);
     private static final int SMALL_BYTES_MAX = 16 * 1024;
     /// Memory of a write beside its bytes.
     private static final int OVERHEAD_BYTES = 256;
@@ -66,6 +69,7 @@ public final class WriteQueue {
     /// Size of the large writes that were answered while the first paused connection has waited.
     private long overtakingBytes;
     private boolean checkScheduled;
+    private final RateLimitedLogger lines = new RateLimitedLogger(log);
 
     /// @param memory of all clients of the port
     public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory) {
@@ -102,6 +106,11 @@ public final class WriteQueue {
         if (lane.waiting.isEmpty() && lane.mayStart(write)) {
             lane.start(write, command, ack, timeout);
             return;
+        }
+        if (lines.isDebugDue()) {
+            log.debug("a write of {} bytes waits behind {} others: writes of {} bytes are running,"
+                    + " the limit is {}, and its reply needs {} bytes of memory", bytes,
+                    lane.waiting.size(), lane.bytes, lane.bytesMax, valuesBytes);
         }
         client.hold();
         lane.waiting.addLast(new Waiting(write, command, ack, limited));
@@ -288,6 +297,11 @@ public final class WriteQueue {
     /// @return whether the connection must pause until [ClientWrites#resume]
     boolean pause(ClientWrites client) {
         if (large.waiting.isEmpty() && incompleteBytes <= incompleteBytesMax) return false;
+        if (lines.isDebugDue()) {
+            log.debug("pausing a client that sends a large request: {} large writes wait, and"
+                    + " incomplete requests take {} of {} bytes", large.waiting.size(),
+                    incompleteBytes, incompleteBytesMax);
+        }
         paused.addLast(client);
         scheduleCheck();
         return true;

@@ -1,6 +1,9 @@
 package org.bellwether.resp.connection;
 
 import java.time.Duration;
+import org.bellwether.frontend.connections.RateLimitedLogger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Decides how much work the Redis clients of one port have in the store (ADR 4).
 ///
@@ -10,6 +13,7 @@ import java.time.Duration;
 /// and returns it with its outcome, whether or not the client reads the reply. One request of each
 /// connection can always run, so none waits for a permit that another client holds.
 final class Admission {
+    private static final Logger log = LoggerFactory.getLogger(Admission.class);
     static final long WINDOW_NANOS = Duration.ofMillis(50).toNanos();
     /// The cost of a request beside its execution. It limits the number of quick ones.
     static final long REQUEST_NANOS = 5_000;
@@ -20,10 +24,19 @@ final class Admission {
 
     /// The times of all clients, for a command that is new to a connection.
     final CostEstimates estimates = new CostEstimates(512);
+    private final RateLimitedLogger lines = new RateLimitedLogger(log);
     private int busyConnections;
 
     boolean fitsIntoShare(long nanos) {
-        return nanos <= SHARE_NANOS_MIN || nanos * busyConnections <= WINDOW_NANOS;
+        if (nanos <= SHARE_NANOS_MIN || nanos * busyConnections <= WINDOW_NANOS) return true;
+        if (lines.isDebugDue()) {
+            log.debug(
+                    "a Redis pipeline waits for its earlier commands: it needs about {} ms, and {}"
+                            + " busy connections share {} ms",
+                    nanos / 1_000 / 1e3, busyConnections,
+                    WINDOW_NANOS / 1_000_000);
+        }
+        return false;
     }
 
     void onBusy() {

@@ -84,4 +84,10 @@ public interface NodeContext {
 
     /// Stops the node because of a failure, and answers all waiting callers.
     void fail(Throwable why);
+
+    /// Names a node in a log message.
+    default String nameOf(NodeId node) {
+        var current = raft();
+        return current == null ? "node " + node : current.membership().nameOf(node);
+    }
 }

@@ -70,7 +70,7 @@ final class LeaderRelief {
                 .max(Comparator.comparing(member -> member.placement().isPreferredLeader()))
                 .ifPresent(next -> {
                     attemptNanos.addLast(nowNanos);
-                    events.add(Kind.NODE_TROUBLED, self, raft.term(), Leadership.nameOf(raft, self)
+                    events.add(Kind.NODE_TROUBLED, self, raft.term(), raft.membership().nameOf(self)
                             + " transfers leadership to " + next.name() + ", because " + reason);
                     context.handle(new Event.Transfer(next.id()));
                 });

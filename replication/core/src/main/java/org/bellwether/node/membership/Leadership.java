@@ -64,16 +64,11 @@ public final class Leadership {
         var now = raft.leader();
         if (now != null) {
             events.add(Kind.LEADER_ELECTED, now, raft.term(),
-                    nameOf(raft, now) + " leads in term " + raft.term());
+                    raft.membership().nameOf(now) + " leads in term " + raft.term());
         } else if (before != null) {
             events.add(Kind.LEADER_LOST, before, raft.term(), "no leader is known in term "
-                    + raft.term() + "; the last was " + nameOf(raft, before));
+                    + raft.term() + "; the last was " + raft.membership().nameOf(before));
         }
-    }
-
-    static String nameOf(Raft raft, NodeId id) {
-        var member = raft.membership().find(id);
-        return member == null ? "node " + id : member.name();
     }
 
     /// Performs a [Command.Transfer] that a client sent to this leader.

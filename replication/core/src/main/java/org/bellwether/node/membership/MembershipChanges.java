@@ -117,7 +117,7 @@ public final class MembershipChanges {
             if (next == null) return;
             heartbeatsUntilHandover = HANDOVER_RETRY_HEARTBEATS;
             log.info("transferring leadership to {}, because this node is to lose its vote",
-                    Leadership.nameOf(raft, next));
+                    raft.membership().nameOf(next));
             context.handle(new Event.Transfer(next));
         }
     }

@@ -149,6 +149,9 @@ final class SnapshotFetch {
     private void begin(NodeId from, boolean repair) {
         if (current != null || failures > 0 && loop.nanoTime() - retryNanos < 0) return;
         current = new Transfer(senderFor(from), ++transfers, repair, loop.nanoTime());
+        log.debug("asking {} for a snapshot, because {}", context.nameOf(current.from), repair
+                ? "this node's data is corrupt"
+                : "the leader has compacted the log entries that this node needs");
         repeatRequests(current);
     }
 
@@ -194,11 +197,13 @@ final class SnapshotFetch {
         var now = current(from, begin.transfer());
         if (now == null || now.head != null) return;
         if (!isUseful(now, begin.head())) {
-            giveUp(now);
+            giveUp(now, "it is not newer than this node's data");
             return;
         }
         now.window = new SliceWindow(begin.head());
         now.head = begin.head();
+        log.debug("receiving a snapshot of {} keys at log position {} from {}",
+                begin.head().metadata().keys(), begin.head().position(), context.nameOf(from));
         background.run(() -> {
             var restore = storage.restore();
             restore.setRulesVersion(begin.head().metadata().version());
@@ -239,7 +244,7 @@ final class SnapshotFetch {
 
     void received(NodeId from, PeerMessage.SnapshotGone gone) {
         var now = current(from, gone.transfer());
-        if (now != null && now.awaitsPart()) giveUp(now);
+        if (now != null && now.awaitsPart()) giveUp(now, "the sender has cancelled it");
     }
 
     private @Nullable Transfer current(NodeId from, long transfer) {
@@ -253,6 +258,7 @@ final class SnapshotFetch {
         var head = now.head;
         if (head == null) throw new IllegalStateException("its data arrived before its header");
         now.finishing = true;
+        log.debug("the snapshot has arrived; verifying and installing it");
         background.run(() -> {
             var restore = now.restore;
             if (restore == null) throw new IllegalStateException("nothing was restored");
@@ -269,7 +275,7 @@ final class SnapshotFetch {
 
     private void install(Transfer now, SnapshotHead head, Restore restore) {
         if (!isUseful(now, head)) {
-            giveUp(now);
+            giveUp(now, "this node has caught up from the log");
             return;
         }
         storage.install(restore);
@@ -302,6 +308,7 @@ final class SnapshotFetch {
     }
 
     private void retryLater(Transfer now, Runnable again) {
+        log.debug("the installed snapshot waits for the disk, which is full or congested");
         loop.schedule(RETRY, () -> {
             if (!now.ended && context.raft() != null) again.run();
         });
@@ -310,19 +317,19 @@ final class SnapshotFetch {
     private void failed(Transfer now, Exception failure) {
         if (now.ended) return;
         switch (failure) {
-            case StorageFullException _ -> giveUp(now);
+            case StorageFullException _ -> giveUp(now, "this node has no space for it");
             case StorageDamagedException ours -> {
                 // The sender is not at fault: the data was damaged on this node.
                 log.warn("a received snapshot could not be installed and will be fetched again: {}",
                         ours.getMessage());
                 backOff();
-                giveUp(now);
+                giveUp(now, "it was corrupted on this node");
             }
             case IllegalArgumentException theirs -> {
                 backOff();
                 if (reportedSenders.add(now.from))
                     owner.refused(now.from, String.valueOf(theirs.getMessage()));
-                giveUp(now);
+                giveUp(now, "it arrived corrupt");
             }
             default -> context.fail(failure);
         }
@@ -335,7 +342,8 @@ final class SnapshotFetch {
         failures++;
     }
 
-    private void giveUp(Transfer now) {
+    private void giveUp(Transfer now, String why) {
+        log.debug("abandoning the snapshot from {}: {}", context.nameOf(now.from), why);
         end(now);
         failedSenders.add(now.from);
         background.run(() -> {
@@ -360,7 +368,7 @@ final class SnapshotFetch {
             if (!now.hasArrived && nowNanos - now.askedNanos > KEEP_ALIVE.toNanos())
                 request(now, window.lastReceived());
         } else if (nowNanos - now.heardNanos > SILENCE_TIMEOUT.toNanos()) {
-            giveUp(now);
+            giveUp(now, "the sender has not answered for " + SILENCE_TIMEOUT.toSeconds() + " s");
         } else if (nowNanos - now.askedNanos > ANSWER_MAX.toNanos()) {
             repeatRequests(now);
         }

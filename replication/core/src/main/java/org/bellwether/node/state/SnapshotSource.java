@@ -22,6 +22,8 @@ import org.bellwether.storage.View;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends this node's state to peers that request it, slice by slice, from a view of the tables. Any
 /// node can send, not only the leader.
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Each row is read once, in order. So this node notices if its own tables are damaged, and says so
 /// instead of sending the last slice.
 public final class SnapshotSource {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotSource.class);
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
     /// Limits the delay of one slice, however low the rate is: the receiver gives up on a silent
     /// sender.
@@ -136,17 +139,30 @@ public final class SnapshotSource {
         var before = transfers.remove(from);
         if (before != null) close(before);
         var raft = context.raft();
+        if (raft == null) return;
+        var obstacle = whyUnable(raft);
+        if (obstacle != null) {
+            log.debug("{} must wait for a snapshot: {}", context.nameOf(from), obstacle);
+            return;
+        }
         long applied = storage.appliedIndex();
-        boolean able = raft != null && hasPosition(storage, raft) && context.tablesAreTrusted()
-                && transfers.size() < Limits.SNAPSHOTS_SENT_MAX;
-        if (raft == null || !able) return;
         var view = storage.view();
         var head = new SnapshotHead(raft.termAt(applied), context.appliedMembership(),
                 view.metadata());
         var sending = new OutgoingTransfer(from, transfer, view, head, bytesApplied);
         transfers.put(from, sending);
         holds.put(from, sending.hold);
+        log.debug("sending a snapshot of {} keys at log position {} to {}", head.metadata().keys(),
+                head.position(), context.nameOf(from));
         context.send(from, sending.sent.getLast());
+    }
+
+    private @Nullable String whyUnable(Raft raft) {
+        if (!hasPosition(storage, raft)) return "this node is installing one itself";
+        if (!context.tablesAreTrusted()) return "this node's data may be corrupt";
+        return transfers.size() < Limits.SNAPSHOTS_SENT_MAX
+                ? null
+                : "this node is already sending " + transfers.size();
     }
 
     private void readNext(OutgoingTransfer sending) {
@@ -190,6 +206,11 @@ public final class SnapshotSource {
         sending.keys += slice.keys();
         sending.bytes += slice.bytes().length;
         sending.hold.sent(slice.bytes().length);
+        if (slice.isLast()) {
+            log.debug("sent a snapshot of {} bytes to {} in {} ms", sending.bytes,
+                    context.nameOf(sending.to),
+                    (loop.nanoTime() - sending.startedNanos) / 1_000_000);
+        }
         sending.usedNanos = loop.nanoTime();
         if (sending.sent.size() == SliceWindow.sizeMax(sending.head)) sending.sent.removeFirst();
         sending.sent.add(new PeerMessage.SnapshotSlice(sending.transfer, sending.part,
@@ -220,7 +241,8 @@ public final class SnapshotSource {
     /// Cancels the transfers that the log cannot continue, because their views keep overwritten
     /// rows on the disk. Others go on, so that the data of a full disk can move to a larger one.
     void cancelOutdatedTransfers(Raft raft) {
-        closeIf(sending -> !canContinue(raft, sending.to, sending.head.position().index()));
+        closeIf(sending -> !canContinue(raft, sending.to, sending.head.position().index()),
+                "the log entries after it were compacted");
     }
 
     /// Whether the log has the next entry for a receiver that has reached at least this index.
@@ -263,12 +285,16 @@ public final class SnapshotSource {
     public record Progress(long keys, long keysTotal, long bytes, long index, long startedNanos) {}
 
     void expire(long nowNanos) {
-        closeIf(sending -> nowNanos - sending.usedNanos > IDLE_MAX.toNanos());
+        closeIf(sending -> nowNanos - sending.usedNanos > IDLE_MAX.toNanos(),
+                "the receiver has stopped asking for it");
     }
 
-    private void closeIf(Predicate<OutgoingTransfer> hasEnded) {
+    private void closeIf(Predicate<OutgoingTransfer> hasEnded, String why) {
         for (var sending : transfers.values()) {
-            if (hasEnded.test(sending)) close(sending);
+            if (!hasEnded.test(sending)) continue;
+            if (!sending.hasSentAll)
+                log.debug("cancelling the snapshot for {}: {}", context.nameOf(sending.to), why);
+            close(sending);
         }
         transfers.values().removeIf(sending -> sending.closed);
     }
