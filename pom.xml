@@ -79,6 +79,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <hash4j.version>0.31.0</hash4j.version>
     <avaje.jsonb.version>3.11</avaje.jsonb.version>
@@ -138,6 +139,12 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-simple</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <!-- The logging backend of `bell` alone: levels that change at run time, and a writer thread. -->
+      <dependency>
+        <groupId>ch.qos.logback</groupId>
+        <artifactId>logback-classic</artifactId>
+        <version>${logback.version}</version>
       </dependency>
       <!-- The command line: options, help, completion; one small jar. -->
       <dependency>

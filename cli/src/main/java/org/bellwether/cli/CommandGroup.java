@@ -16,6 +16,7 @@ import org.bellwether.cli.keys.GetCommand;
 import org.bellwether.cli.keys.ListCommand;
 import org.bellwether.cli.keys.PutCommand;
 import org.bellwether.cli.kubernetes.KubernetesCommand;
+import org.bellwether.cli.logging.LogLevelCommand;
 import org.bellwether.cli.membership.LeaseCommand;
 import org.bellwether.cli.membership.LeaveCommand;
 import org.bellwether.cli.membership.RemoveCommand;
@@ -53,7 +54,7 @@ record CommandGroup(String heading, List<Class<?>> commands) {
                     ListCommand.class, WatchCommand.class),
             of("Coordinate processes", LockCommand.class, ElectCommand.class),
             of("Monitor", StatusCommand.class, TopCommand.class, EventsCommand.class,
-                    QueuesCommand.class, KeysCommand.class),
+                    QueuesCommand.class, KeysCommand.class, LogLevelCommand.class),
             of("Manage the cluster", SettingsCommand.class, TransferCommand.class,
                     VotersCommand.class, ScaleCommand.class, LeaveCommand.class,
                     RemoveCommand.class,

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.bellwether.cli.logging.LogbackSetup;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.simulation.FaultCounts;
@@ -52,9 +53,11 @@ final class SimulateCommand implements Runnable {
     public void run() {
         if (seeds < 1 || threads < 1)
             throw new Failure(Exit.USAGE, "--seeds and --threads must be at least 1");
-        // Nodes log the injected faults; a property of the user wins.
-        if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") == null)
-            System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
+        // Nodes log the injected faults.
+        LogbackSetup.runSilently(this::runAllSeeds);
+    }
+
+    private void runAllSeeds() {
         long start = System.nanoTime();
         var workers = new Thread[Math.min(threads, seeds)];
         for (int i = 0; i < workers.length; i++) {

@@ -29,7 +29,8 @@ final class NodeProcess {
     /// `bell serve` that only one node can have, or that `bell dev` sets.
     private static final Set<String> INHERITED = Set.of(FLAGS, MEMORY_LIMIT,
             "BELLWETHER_HTTP_HOSTS", "BELLWETHER_HTTP_ORIGINS", "BELLWETHER_RESP_MASTER_NAME",
-            "BELLWETHER_RESP_ALL_MASTERS", "BELLWETHER_RESP_CLUSTER_ALL_MASTERS");
+            "BELLWETHER_RESP_ALL_MASTERS", "BELLWETHER_RESP_CLUSTER_ALL_MASTERS",
+            "BELLWETHER_LOG_LEVEL");
     /// Percentages of the machine's memory for the heap of one node, so that three nodes do not use more than one does by
     /// default.
     private static final String HEAP = "-XX:MaxRAMPercentage=8";

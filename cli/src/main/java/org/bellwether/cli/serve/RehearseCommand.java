@@ -17,6 +17,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.archive.resp.ServerError;
+import org.bellwether.cli.logging.NodeLog;
 import org.bellwether.cli.options.Durations;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -60,6 +61,7 @@ public final class RehearseCommand implements Runnable {
 
     @Override
     public void run() {
+        NodeLog.rehearse();
         var servers = new ArrayList<Server>();
         try {
             FirstStartRehearsal.run(configOf("secure", freeAddresses().getFirst()));

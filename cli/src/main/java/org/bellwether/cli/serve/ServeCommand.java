@@ -13,6 +13,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.cli.logging.NodeLog;
 import org.bellwether.cli.login.LocalNodes;
 import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.cli.options.Flags;
@@ -72,23 +73,30 @@ public final class ServeCommand implements Runnable {
 
     @Override
     public void run() {
-        // Must be set before the first logger is created. A property of the user wins.
-        if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") == null)
-            System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-        var output = LogOutput.install();
         followChangedNames();
         if (options.untilEof)
             Thread.ofPlatform().daemon().name("eof").start(ServeCommand::exitAtEof);
+        var log = LoggerFactory.getLogger("bell");
+        var output = NodeLog.start(options.logging);
         try {
-            serve(LoggerFactory.getLogger("bell"), output);
+            serve(log, output);
         } catch (StartException refused) {
-            throw new Failure(refused.getCause() instanceof RemovedException
+            throw inLogFormat(log, new Failure(refused.getCause() instanceof RemovedException
                     ? Exit.REMOVED
-                    : Exit.USAGE, FailureReason.of(refused));
+                    : Exit.USAGE, FailureReason.of(refused)));
+        } catch (Failure failed) {
+            throw inLogFormat(log, failed);
         } finally {
             // The node has not started, and the error message must not wait behind the log.
-            output.uninstall();
+            output.close();
         }
+    }
+
+    /// A log collector that expects JSON must also get the reason why the node cannot start.
+    private Failure inLogFormat(Logger log, Failure failed) {
+        if (!options.logging.isJson() || failed.isSilent() || !log.isErrorEnabled()) return failed;
+        log.error("{}", failed.getMessage());
+        return Failure.silent(failed.exitCode());
     }
 
     /// Java would use an address for 30 s after it was looked up, and an error for 10 s. Nodes in
@@ -105,7 +113,7 @@ public final class ServeCommand implements Runnable {
         nextStart = new NextStart(options, arguments);
     }
 
-    private void serve(Logger log, LogOutput output) throws StartException {
+    private void serve(Logger log, NodeLog output) throws StartException {
         options.checkCombination();
         listed = options.findInList(log);
         var dir = options.folder();
@@ -126,7 +134,7 @@ public final class ServeCommand implements Runnable {
         return listed.answerAsRemoved(newNode(config, options.security.contacts(options.join)));
     }
 
-    private void serve(Logger log, LogOutput output, FolderOwner owner) throws StartException {
+    private void serve(Logger log, NodeLog output, FolderOwner owner) throws StartException {
         var dir = options.folder();
         boolean isNew = (options.fresh || !options.join.isEmpty()) && !Bootstrap.isNode(dir);
         // Members and replacements start despite a mistake, which may have reached all nodes.
@@ -175,7 +183,7 @@ public final class ServeCommand implements Runnable {
             server.close();
             owner.close();
             log.info("stopped");
-            output.awaitWritten();
+            output.finish();
         }, "stop"));
         announce(server, addresses, isNew);
         awaitSignal();
@@ -252,7 +260,7 @@ public final class ServeCommand implements Runnable {
 
     /// The node has already stopped sending. `Runtime.halt` skips the shutdown hook, which would wait for the loop that
     /// calls this method.
-    private static void halt(Logger log, LogOutput output, Throwable why) {
+    private static void halt(Logger log, NodeLog output, Throwable why) {
         boolean removed = why instanceof RemovedException;
         if (why instanceof RemovedException replaced && replaced.successor() != null) {
             log.error("{}", why.getMessage());
@@ -264,7 +272,7 @@ public final class ServeCommand implements Runnable {
                             ? why.getMessage()
                             : why.toString());
         }
-        output.awaitWritten();
+        output.finish();
         Runtime.getRuntime().halt(removed ? Exit.REMOVED : Exit.HALTED);
     }
 

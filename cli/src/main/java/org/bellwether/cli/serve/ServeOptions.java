@@ -6,6 +6,7 @@ import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
+import org.bellwether.cli.logging.LogOptions;
 import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.AdvertiseOptions;
 import org.bellwether.cli.options.DataFolders;
@@ -178,6 +179,9 @@ final class ServeOptions {
 
     @Mixin
     private PlacementOptions placement = new PlacementOptions();
+
+    @Mixin
+    LogOptions logging = new LogOptions();
 
     @Mixin
     Rejoining rejoining = new Rejoining();

@@ -51,8 +51,6 @@ public final class RedisServerCommand implements Runnable {
                     + BuildVersion.number());
             return;
         }
-        // The first logger fixes the level, and is created before the node starts.
-        System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "info");
         var variables = new HashMap<>(System.getenv());
         variables.values().removeIf(value -> SavedText.value(value).isEmpty());
         var service = new ServiceOptions(variables, Path.of("").toAbsolutePath(),

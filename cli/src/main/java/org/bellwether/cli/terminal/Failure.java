@@ -12,7 +12,7 @@ public class Failure extends RuntimeException {
     }
 
     /// Returns a failure that only the exit code reports.
-    static Failure silent(int exitCode) {
+    public static Failure silent(int exitCode) {
         return new Failure(exitCode, "");
     }
 

@@ -59,6 +59,7 @@ import org.bellwether.http.routes.KeyValueRoutes;
 import org.bellwether.http.routes.KeyWriteRoutes;
 import org.bellwether.http.routes.LeaseRoutes;
 import org.bellwether.http.routes.ListingRoute;
+import org.bellwether.http.routes.LogLevelRoutes;
 import org.bellwether.http.routes.MembershipRoutes;
 import org.bellwether.http.routes.NodeForwarder;
 import org.bellwether.http.routes.NodeReports;
@@ -178,6 +179,7 @@ public final class HttpServer implements FrontEnd {
         new ScheduleRoutes(store).addTo(routes);
         new VerifyRoutes(store).addTo(routes);
         new SettingsRoutes(store).addTo(routes);
+        new LogLevelRoutes(store).addTo(routes);
         new KeyStatisticsRoutes(store, loop, reports).addTo(routes);
     }
 

@@ -61,6 +61,7 @@ class RoutePermissionsTest {
         allow(ANY_WRITERS, "1/renew", "POST /v1/leases/");
         allow(ANY_WRITERS, "1", "GET /v1/leases/", "DELETE /v1/leases/");
         allow(Set.of("metrics", "admin"), "", "GET /metrics", "GET /v1/load");
+        allow(ADMIN, "", "GET /v1/log-level", "PUT /v1/log-level");
         allow(READERS, "app:k", "GET /v1/kv/");
         allow(READERS, "?prefix=app:", "GET /v1/kv");
         allow(WRITERS, "app:k", "PUT /v1/kv/", "DELETE /v1/kv/");

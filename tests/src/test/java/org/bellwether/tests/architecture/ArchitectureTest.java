@@ -383,7 +383,10 @@ class ArchitectureTest {
                     .outside("com.sun.net.httpserver"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "frontend.tls"),
+            commands("cli.logging").uses("server", "http.routes", "http.exchange")
+                    .outside(SLF4J, "ch.qos.logback.."),
             commands("cli.serve").uses("checks", "server.transport").uses("memory", "archive.resp")
+                    .uses("cli.logging")
                     .uses("node.bootstrap", "server.declared", "server.offline", "archive.backups",
                             "archive.backups.format", "archive.backups.store", "raft")
                     .uses("server", "server.folder", "server.config", "frontend.tls",
@@ -411,7 +414,7 @@ class ArchitectureTest {
                             "server.folder", "frontend.tls", "etcd.importing")
                     .outside(JDK_SECURITY),
             cliPart("cli").uses("cli.coordination", "cli.moving", "cli.backup", "cli.security",
-                    "cli.membership", "cli.kubernetes", "cli.standin",
+                    "cli.membership", "cli.kubernetes", "cli.standin", "cli.logging",
                     "cli.monitoring",
                     "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
                     "server.config"));

@@ -73,7 +73,7 @@ class LaggingReplicaTest {
     @Test
     void runningReplicaReplacesItsTablesWhileItServesReads(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir, 3, 3, "--log-keep", "0", "--log-keep-time", "0s",
-                "--snapshot-rate", "20m");
+                "--snapshot-rate", "20m", "--log-level", "debug");
                 var traffic = new Traffic(cluster, 6)) {
             int leader = cluster.awaitLeader(cluster.nodes());
             int away = cluster.others(leader).getFirst();
@@ -97,6 +97,8 @@ class LaggingReplicaTest {
             var events = new String(cluster.call(away, "GET", "/v1/cluster/events", new byte[0])
                     .body(), UTF_8);
             assertTrue(events.contains("snapshot_installed"), events);
+            Await.until(() -> cluster.text(away),
+                    () -> cluster.text(away).contains("receiving a snapshot of"));
             traffic.expectOneStory();
             cluster.expectEqualTables();
         }

@@ -23,6 +23,8 @@ public final class WaitingRoutes {
     }
 
     public void replaceIn(Routes routes) {
+        // This node has no administrator yet, and a change would last into its cluster.
+        routes.remove(LogLevelRoutes.PATH);
         routes.remove("/v1/cluster").add(HttpMethod.GET, "/v1/cluster", RouteAccess.USER,
                 this::cluster);
         routes.remove(MembershipRoutes.INIT)
