@@ -33,7 +33,7 @@ final class Admission {
             log.debug(
                     "a Redis pipeline waits for its earlier commands: it needs about {} ms, and {}"
                             + " busy connections share {} ms",
-                    nanos / 1_000 / 1e3, busyConnections,
+                    Math.round(nanos / 1e5) / 10.0, busyConnections,
                     WINDOW_NANOS / 1_000_000);
         }
         return false;
