@@ -10,6 +10,7 @@ import org.bellwether.cli.backup.VerifyCommand;
 import org.bellwether.cli.coordination.ElectCommand;
 import org.bellwether.cli.coordination.LockCommand;
 import org.bellwether.cli.coordination.WatchCommand;
+import org.bellwether.cli.debug.DebugCommand;
 import org.bellwether.cli.dev.DevCommand;
 import org.bellwether.cli.keys.DeleteCommand;
 import org.bellwether.cli.keys.GetCommand;
@@ -54,7 +55,8 @@ record CommandGroup(String heading, List<Class<?>> commands) {
                     ListCommand.class, WatchCommand.class),
             of("Coordinate processes", LockCommand.class, ElectCommand.class),
             of("Monitor", StatusCommand.class, TopCommand.class, EventsCommand.class,
-                    QueuesCommand.class, KeysCommand.class, LogLevelCommand.class),
+                    QueuesCommand.class, KeysCommand.class, LogLevelCommand.class,
+                    DebugCommand.class),
             of("Manage the cluster", SettingsCommand.class, TransferCommand.class,
                     VotersCommand.class, ScaleCommand.class, LeaveCommand.class,
                     RemoveCommand.class,

@@ -63,6 +63,7 @@ import org.bellwether.resp.connection.RespNode;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.UncountedHeap;
+import org.bellwether.server.debug.DebugRoutes;
 import org.bellwether.server.declared.ClusterFileWatch;
 import org.bellwether.server.declared.Declaration;
 import org.bellwether.server.declared.DeclaredPasswords;
@@ -186,6 +187,8 @@ public final class Server implements AutoCloseable {
                                 : null,
                         config.memory().shares()));
         http.serveMetrics(metrics::render, config.security().openMetrics());
+        var debug = new DebugRoutes(store, loop, RecentLog.ofProcess()::lines);
+        http.serveDebug(debug::report, debug::profile);
         http.serveQueues(new QueuesRoute(node)::answer);
         var reports = new LoadReports(metrics.history(), respBackend.node(), ports);
         http.serveLoad(reports::load, reports::activity);

@@ -39,6 +39,11 @@ public final class NodeJson {
         return JSON.type(Object.class).toJson(fields);
     }
 
+    /// Like [#write], with a line for each field.
+    public static String writeIndented(Map<?, ?> fields) {
+        return JSON.type(Object.class).toJsonPretty(fields);
+    }
+
     /// Returns the text in quotes, as JSON and most programming languages write it.
     public static String quote(String text) {
         return JSON.type(String.class).toJson(text);

@@ -14,10 +14,10 @@ import org.bellwether.cli.terminal.Failure;
 ///
 /// @param nanos  when the answer arrived, on this machine's clock
 /// @param series by name and labels, as in `name{a="b"}`
-record MetricsText(long nanos, Map<String, Double> series) {
+public record MetricsText(long nanos, Map<String, Double> series) {
     private static final String BOUND = "le=\"";
 
-    static MetricsText parse(String text, long nanos) {
+    public static MetricsText parse(String text, long nanos) {
         var series = new LinkedHashMap<String, Double>();
         for (var line : text.lines().toList()) {
             int space = line.lastIndexOf(' ');
@@ -34,7 +34,7 @@ record MetricsText(long nanos, Map<String, Double> series) {
     /// Adds up the series of a metric.
     ///
     /// @param labels parts that a series must contain, as in `outcome="ok"`
-    double sum(String metric, String... labels) {
+    public double sum(String metric, String... labels) {
         double sum = 0;
         for (var each : series.entrySet())
             if (matches(each.getKey(), metric, labels)) sum += each.getValue();
@@ -49,7 +49,7 @@ record MetricsText(long nanos, Map<String, Double> series) {
     }
 
     /// Returns by how much a counter grew per second.
-    double rate(MetricsText before, String metric, String... labels) {
+    public double rate(MetricsText before, String metric, String... labels) {
         double seconds = (nanos - before.nanos) / 1e9;
         // A node that was restarted counts from 0.
         return Math.max(0, sum(metric, labels) - before.sum(metric, labels)) / seconds;
@@ -98,7 +98,7 @@ record MetricsText(long nanos, Map<String, Double> series) {
     }
 
     /// Returns the values that one label has in the series of a metric.
-    Set<String> labelValues(String metric, String label) {
+    public Set<String> labelValues(String metric, String label) {
         var pattern = Pattern.compile("[{,]" + label + "=\"([^\"]*)\"");
         return series.keySet().stream().filter(each -> matches(each, metric))
                 .flatMap(each -> pattern.matcher(each).results()).map(found -> found.group(1))

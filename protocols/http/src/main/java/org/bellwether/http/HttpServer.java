@@ -241,6 +241,14 @@ public final class HttpServer implements FrontEnd {
         reports.add("/v1/activity", RouteAccess.ADMIN, _ -> activity.get());
     }
 
+    /// Serves the reports about the node's process. Called before [#bind].
+    ///
+    /// @param profile checks the query parameters
+    public void serveDebug(Consumer<Exchange> report, Consumer<Exchange> profile) {
+        routes.add(HttpMethod.GET, "/v1/debug", RouteAccess.ADMIN, report);
+        routes.addWithParameters(HttpMethod.GET, "/v1/debug/profile", RouteAccess.ADMIN, profile);
+    }
+
     /// Serves `/v1/queues`. Called before [#bind].
     ///
     /// @param route shows each user only the keys that the user may read

@@ -47,6 +47,7 @@ class RoutePermissionsTest {
         allow(ALL, "", "GET /livez", "GET /readyz", "GET /healthz", "GET /role/leader",
                 "GET /role/replica", "GET /v1/ca.pem");
         allow(USERS, "", "GET /v1/cluster", "GET /version", "GET /openapi.json", "GET /v1/queues");
+        allow(ADMIN, "", "GET /v1/debug", "GET /v1/debug/profile");
         allow(ALL, "", "GET /ui", "GET /ui/");
         allow(USERS, "", "GET /v1/session", "POST /v1/session");
         allow(READERS, "?prefix=app:", "GET /v1/keys");

@@ -154,6 +154,8 @@ final class TestServer implements AutoCloseable {
             done.accept("text/plain", new byte[]{'#'});
             return true;
         }, false);
+        http.serveDebug(exchange -> exchange.answer(new JsonObject().reply()),
+                exchange -> exchange.answer(new JsonObject().reply()));
         http.serveQueues(exchange -> exchange.answer(new JsonObject().reply()));
         http.serveLoad(_ -> new JsonObject(), JsonObject::new);
         // TLS stays optional, so that tests can look at plain bytes.

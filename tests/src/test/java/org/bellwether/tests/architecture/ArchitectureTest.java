@@ -323,11 +323,13 @@ class ArchitectureTest {
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
+            module("server.debug").uses("http.exchange", "api").outside(JDK, "com.sun.management..",
+                    "jdk.jfr.."),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
                     "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
             module("server").uses("jobs").uses("checks").uses("server.declared", "node.bootstrap")
                     .uses("memory")
-                    .uses("node.redelivery", "legacy", "node.writes")
+                    .uses("node.redelivery", "legacy", "node.writes", "server.debug")
                     .uses("node.queues", "machine.keyspace")
                     .uses("archive.exporting", "archive.backups", "http.exchange",
                             "resp.statistics")
@@ -401,6 +403,7 @@ class ArchitectureTest {
             commands("cli.keys").uses("frontend.json").outside("io.avaje.."),
             commands("cli.kubernetes").uses("frontend.tls", "frontend.security"),
             commands("cli.monitoring"),
+            commands("cli.debug").uses("cli.monitoring").outside(JDK_SECURITY),
             commands("cli.coordination"),
             commands("cli.membership"),
             commands("cli.security").uses("cli.serve", "server.folder", "frontend.tls",
@@ -415,7 +418,7 @@ class ArchitectureTest {
                     .outside(JDK_SECURITY),
             cliPart("cli").uses("cli.coordination", "cli.moving", "cli.backup", "cli.security",
                     "cli.membership", "cli.kubernetes", "cli.standin", "cli.logging",
-                    "cli.monitoring",
+                    "cli.monitoring", "cli.debug",
                     "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
                     "server.config"));
 

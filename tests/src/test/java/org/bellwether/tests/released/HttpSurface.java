@@ -52,6 +52,8 @@ final class HttpSurface implements AutoCloseable {
             done.accept("text/plain", new byte[0]);
             return true;
         }, false);
+        http.serveDebug(exchange -> exchange.answer(new JsonObject().reply()),
+                exchange -> exchange.answer(new JsonObject().reply()));
         http.serveQueues(exchange -> exchange.answer(new JsonObject().reply()));
         http.serveLoad(_ -> new JsonObject(), JsonObject::new);
         server = http.bind(new Address("127.0.0.1", 0),
