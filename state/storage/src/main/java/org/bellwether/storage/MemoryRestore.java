@@ -24,7 +24,8 @@ final class MemoryRestore implements Restore {
     public void put(Bytes key, Versioned value) {
         if (rows == null || finished) throw new IllegalStateException("the restore has ended");
         if (last != null && key.compareTo(last) <= 0) {
-            throw new IllegalArgumentException("key " + key + " does not come after " + last);
+            throw new IllegalArgumentException(
+                    "key '" + key + "' does not come after '" + last + "'");
         }
         last = key;
         expiries.update(key, null, value);

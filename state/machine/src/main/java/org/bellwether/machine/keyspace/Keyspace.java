@@ -90,7 +90,7 @@ public interface Keyspace {
     /// Returns the value of a row that another row refers to.
     default Bytes required(Bytes rowKey) {
         var row = row(rowKey);
-        if (row == null) throw new StorageDamagedException("the row " + rowKey + " is missing");
+        if (row == null) throw new StorageDamagedException("the row '" + rowKey + "' is missing");
         return row.value();
     }
 

@@ -61,7 +61,8 @@ final class RocksRestore implements Restore {
     public synchronized void put(Bytes key, Versioned value) {
         requireFilling();
         if (last != null && key.compareTo(last) <= 0) {
-            throw new IllegalArgumentException("key " + key + " does not come after " + last);
+            throw new IllegalArgumentException(
+                    "key '" + key + "' does not come after '" + last + "'");
         }
         try {
             var into = part;
