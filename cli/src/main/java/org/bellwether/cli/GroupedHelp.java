@@ -59,11 +59,13 @@ final class GroupedHelp extends Help {
     }
 
     private String summaries(List<Class<?>> commands) {
+        int width = subcommands().keySet().stream().mapToInt(String::length).max().orElseThrow();
+        var row = "  %-" + width + "s %s%n";
         var text = new StringBuilder();
         for (var command : commands) {
             var visible = subcommands().get(Bell.name(command));
             if (visible == null) continue;
-            text.append("  %-12s%s%n".formatted(Bell.name(command),
+            text.append(row.formatted(Bell.name(command),
                     visible.commandSpec().usageMessage().description()[0]));
         }
         return text.toString();

@@ -33,6 +33,13 @@ class BellTest {
     }
 
     @Test
+    void helpSeparatesLongNamesFromTheirSummaries() {
+        var help = Typed.run(Exit.OK, "--help");
+        assertTrue(help.contains("  redis-server "), help);
+        assertTrue(help.contains("  back-to-redis "), help);
+    }
+
+    @Test
     void commandsHaveTheCommonOptions() {
         for (var command : COMMANDS) {
             var help = Typed.run(Exit.OK, command, "--help");
