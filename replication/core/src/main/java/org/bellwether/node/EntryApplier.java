@@ -237,7 +237,7 @@ final class EntryApplier {
                     events.add(Kind.STATE_MACHINE_RAISED, null, at, isNew(at),
                             "upgraded to cluster version " + machine.version());
                 } else if (Payload.isUpgrade(entry.payload())) {
-                    time.upgradeAnnounced(entry.payload());
+                    time.announcementApplied(entry);
                 }
             }
             case EMPTY -> machine.skip(entry.index());

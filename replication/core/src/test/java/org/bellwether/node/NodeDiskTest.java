@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,8 @@ import org.bellwether.api.Result;
 import org.bellwether.node.FaultyStorage.CommitFault;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.state.MachineUpgradeTest;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -313,6 +316,37 @@ class NodeDiskTest {
             node.disk.full = false;
             LocalCluster.await("an accepted write",
                     () -> put(node, Bytes.utf8("again")) instanceof Outcome.Applied);
+        }
+    }
+
+    @Test
+    void upgradeFollowsASlowWriteThatUsesUpTheReservedSpace() throws Exception {
+        try (var cluster = new LocalCluster(folder, 1)) {
+            put(cluster.leader(), Bytes.wrap(new byte[16 << 10])).orThrow();
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
+            MachineUpgradeTest.restart(cluster, cluster.leader());
+            var node = cluster.leader();
+            var almostASegment = Bytes.wrap(new byte[1020 << 10]);
+            var upgrade = new CompletableFuture<CompletableFuture<Outcome>>();
+            node.node.runScripts((code, draft) -> {
+                // These steps move the script off the loop.
+                draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+                upgrade.complete(node.store.write(new Command.Upgrade(), TIMEOUT));
+                var output = ScriptExecutionTest.run(code, draft);
+                draft.perform(new Command.Put(KEY, almostASegment));
+                node.disk.full = true;
+                return output;
+            });
+            LocalCluster.await("the announcement and the next segment",
+                    () -> node.store.cluster().join().rules().upgradeAt() != null
+                            && Files.exists(folder.resolve(node.self.name(), "spare")));
+
+            ScriptExecutionTest.send(node, "slow").join().orThrow();
+            long later = cluster.wallMillis() + 3 * LocalCluster.STEADY.heartbeat().toMillis();
+            LocalCluster.await("heartbeats with a full log", () -> cluster.wallMillis() > later);
+            node.disk.full = false;
+
+            assertInstanceOf(Outcome.Applied.class, upgrade.join().join());
         }
     }
 

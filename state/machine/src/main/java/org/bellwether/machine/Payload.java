@@ -93,6 +93,11 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
         return isMarker(payload) && hasClusterTime(payload);
     }
 
+    /// Returns the version that a marker [names][#isUpgrade].
+    public static int versionOf(byte[] upgrade) {
+        return ByteBuffer.wrap(upgrade).getInt(MARKER_BYTES);
+    }
+
     /// Returns [Stamp#elapsedMillis] of a marker that names a version.
     public static long elapsedMillis(byte[] upgrade) {
         return ByteBuffer.wrap(upgrade).getLong(ELAPSED_AT);

@@ -84,6 +84,11 @@ public final class LeaderTerm {
         upgrade.advance(raft);
     }
 
+    /// See [MachineUpgrade#markerDropped].
+    public void markerDropped(byte[] marker) {
+        upgrade.markerDropped(marker);
+    }
+
     public void onTick(Raft raft) {
         changes.pace().onTick(raft);
         time.removeExpired(raft, expiryPace);

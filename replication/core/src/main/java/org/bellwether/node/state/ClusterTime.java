@@ -94,12 +94,15 @@ public final class ClusterTime {
     ///
     /// @param term of the last entry that they include
     public void tablesReplaced(long term) {
+        // A replica's snapshot may skip the entry that withdrew the announcement.
+        var raft = context.raft();
+        if (raft == null || !raft.leads()) announcement.withdraw();
         lastAppliedTerm = term;
         clock.applied(storage.metadata().stamp(), false, loop.nanoTime());
     }
 
     public void applied(Entry entry) {
-        lastAppliedTerm = entry.term();
+        enterTermOf(entry);
         if (entry.kind() != Entry.Kind.COMMANDS || !Payload.hasClusterTime(entry.payload())) return;
         var raft = context.raft();
         boolean own = raft != null && raft.leads() && raft.term() == lastAppliedTerm;
@@ -108,9 +111,21 @@ public final class ClusterTime {
         if (entry.term() > knownTerm) clock.limitByLastEntry(loop.nanoTime());
     }
 
-    /// A marker was applied that names the version already in effect.
-    public void upgradeAnnounced(byte[] marker) {
-        announcement.make(Payload.elapsedMillis(marker));
+    /// An announcement ends with its term. After a restart, any entry can be the first of its term.
+    private void enterTermOf(Entry entry) {
+        if (entry.term() > lastAppliedTerm) announcement.withdraw();
+        lastAppliedTerm = entry.term();
+    }
+
+    /// A marker was applied that makes or withdraws the [UpgradeAnnouncement].
+    public void announcementApplied(Entry entry) {
+        enterTermOf(entry);
+        var marker = entry.payload();
+        if (Payload.versionOf(marker) < machine.version()) {
+            announcement.withdraw();
+        } else {
+            announcement.make(Payload.elapsedMillis(marker));
+        }
     }
 
     UpgradeAnnouncement announcement() {

@@ -1,5 +1,6 @@
 package org.bellwether.node.state;
 
+import org.bellwether.request.RulesVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +36,8 @@ public final class MachineUpgrade {
     private int proposed;
     /// Whether this leader has announced the new version.
     private boolean isAnnounced;
+    /// Whether the log may have an announcement of this leader that no later marker withdraws.
+    private boolean isAnnouncementInLog;
 
     public MachineUpgrade(NodeId self, Machine machine, ClusterTime time, NodeContext context) {
         this.machine = machine;
@@ -115,24 +118,46 @@ public final class MachineUpgrade {
     /// The announcement of an earlier leader does not count: the previous program may have run since.
     private void announce() {
         announcement.withdraw();
-        isAnnounced = context
-                .propose(Payload.upgrade(machine.version(), time.stampOf(machine.version())));
+        isAnnounced = propose(machine.version());
+        isAnnouncementInLog |= isAnnounced;
     }
 
     private void withdraw() {
         announcement.withdraw();
         isAnnounced = false;
+        // No marker can name version 1.
+        if (isAnnouncementInLog && machine.version() >= RulesVersion.V3)
+            isAnnouncementInLog = !propose(machine.version() - 1);
     }
 
     private void raise(int version) {
-        if (version > proposed && context.propose(Payload.upgrade(version, time.stampOf(version))))
-            proposed = version;
+        if (version > proposed && propose(version)) proposed = version;
+    }
+
+    private boolean propose(int version) {
+        var stamp = time.stampOf(Math.max(version, machine.version()));
+        return context.propose(Payload.upgrade(version, stamp));
+    }
+
+    /// Takes back a marker that was accepted during a slow write, but did not fit into the log.
+    /// [#advance] decides again once there is space, because a node may be rolled back by then.
+    public void markerDropped(byte[] marker) {
+        if (!Payload.isUpgrade(marker)) return;
+        int version = Payload.versionOf(marker);
+        if (version > machine.version()) {
+            proposed = 0;
+        } else if (version == machine.version()) {
+            isAnnounced = false;
+        } else {
+            isAnnouncementInLog = true;
+        }
     }
 
     /// Answers the requests whose time is over.
     public void expire(long nowNanos) {
         PendingCall.expire(requests, TimeoutCheck.ofDeadlines(nowNanos),
-                new Outcome.Unknown("the upgrade of the cluster version timed out"));
+                new Outcome.Unknown("the upgrade of the cluster version timed out;"
+ + " `bell status` shows whether it has happened"));
     }
 
     /// Returns the unanswered requests, and forgets them.

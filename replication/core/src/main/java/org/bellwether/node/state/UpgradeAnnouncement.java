@@ -5,11 +5,13 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers when the log announced newer rules for the state machine. They come into effect after
-/// [MaintenanceConfig#upgradeAfter], or earlier with a [org.bellwether.api.Command.Upgrade]. Until then the previous
-/// program can be started on every node again.
+/// Remembers when the leader announced that all nodes support a newer cluster version. The upgrade
+/// is finalized after [MaintenanceConfig#upgradeAfter], or earlier with a
+/// [org.bellwether.api.Command.Upgrade]. Until then, every node can return to the previous binary.
 ///
-/// Every node remembers the announcement, to show its end. Each new leader announces the rules again.
+/// Every node follows the announcement in the log, to show its end. A marker with the version in
+/// effect makes it. A marker with a lower version withdraws it, and so does a new term. Every
+/// release can apply both markers, because no marker lowers the version.
 final class UpgradeAnnouncement {
     private final long delayMillis;
     /// The time of the announcement, as [Stamp#elapsedMillis]; 0 if there is no announcement.
@@ -28,7 +30,7 @@ final class UpgradeAnnouncement {
         return madeMillis > 0;
     }
 
-    /// A node runs the previous program, or may have done so.
+    /// A node runs the previous binary, or may have done so.
     void withdraw() {
         madeMillis = 0;
     }
@@ -41,7 +43,7 @@ final class UpgradeAnnouncement {
         return Math.max(0, madeMillis + delayMillis - now.elapsedMillis());
     }
 
-    /// Returns when the rules come into effect by themselves; null if they were not announced.
+    /// Returns the time of the automatic finalization; null if none is announced.
     @Nullable
     Instant end(Stamp now) {
         return isMade() ? Instant.ofEpochMilli(now.clockMillis() + millisLeft(now)) : null;

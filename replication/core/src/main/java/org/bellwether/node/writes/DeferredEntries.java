@@ -26,6 +26,10 @@ final class DeferredEntries {
         return Arrays.equals(marker, next);
     }
 
+    boolean hasMarker() {
+        return marker != null;
+    }
+
     byte @Nullable [] takeMarker() {
         var taken = marker;
         marker = null;

@@ -63,7 +63,8 @@ final class Housekeeping implements Eviction.LogEnd {
     }
 
     boolean appendMarker(byte[] marker) {
-        if (executor.state().isBusy()) return deferred.addMarker(marker);
+        // Markers keep their order, because one can withdraw the announcement of another.
+        if (executor.state().isBusy() || deferred.hasMarker()) return deferred.addMarker(marker);
         log.appendMarker(raft, marker);
         return true;
     }
@@ -82,9 +83,17 @@ final class Housekeeping implements Eviction.LogEnd {
         if (marker == null && rowKeys == null) return false;
         executor.yieldLoop();
         if (rowKeys != null) appendRemoval(term.stamp(), rowKeys);
-        // The marker was accepted and is not proposed again, so it may use the reserved space.
-        if (marker != null && space.fitsIntoLog(marker.length)) log.appendMarker(raft, marker);
+        if (marker != null) appendOrDrop(marker);
         return true;
+    }
+
+    /// The marker was accepted while the log had space, so it may use the reserved space.
+    private void appendOrDrop(byte[] marker) {
+        if (space.fitsIntoLog(marker.length)) {
+            log.appendMarker(raft, marker);
+        } else {
+            term.markerDropped(marker);
+        }
     }
 
     /// Evicts keys if the data exceeds `maxmemory`, and returns whether writes may follow.

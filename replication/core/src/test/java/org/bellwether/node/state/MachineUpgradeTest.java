@@ -152,6 +152,34 @@ public class MachineUpgradeTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackCancelsTheFinalizationTimeOnEveryNode(boolean ofLeader) throws Exception {
+        try (var cluster = new LocalCluster(folder, 3)) {
+            put(cluster.leader(), 0);
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
+            for (var node : cluster.nodes())
+                restart(cluster, node);
+            awaitNodesWithFinalizationTime(cluster, 3);
+
+            cluster.machineVersion = RulesVersion.NEWEST;
+            restart(cluster, ofLeader ? cluster.leader() : cluster.replica());
+            awaitNodesWithFinalizationTime(cluster, 0);
+            put(cluster.leader(), 1);
+            awaitVersion(cluster, RulesVersion.NEWEST);
+
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
+            restart(cluster, cluster.nodes().getLast());
+            awaitNodesWithFinalizationTime(cluster, 3);
+        }
+    }
+
+    private static void awaitNodesWithFinalizationTime(LocalCluster cluster, int count) {
+        await(count + " nodes with a finalization time", () -> cluster.nodes().stream()
+                .filter(node -> node.store.cluster().join().rules().upgradeAt() != null)
+                .count() == count);
+    }
+
     @Test
     void nodeThatIsDownDelaysTheUpgrade() throws Exception {
         try (var cluster = new LocalCluster(folder, 3)) {
