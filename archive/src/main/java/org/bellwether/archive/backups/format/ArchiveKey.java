@@ -1,5 +1,6 @@
 package org.bellwether.archive.backups.format;
 
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -154,6 +155,9 @@ public final class ArchiveKey {
         if (salt.length < SALT_BYTES) throw new EOFException();
         var key = withId(id);
         if (key == null) {
+            // No checksum covers the ID, so only the content tells a corrupt ID from another key.
+            if (authenticates(object, salt, in.readNBytes(CHUNK_BYTES + TAG_BYTES)))
+                throw new IOException("its key ID has changed; the key file is the right one");
             throw new WrongKeyException(
                     object + " is encrypted with the key " + id + ", and the key file has " + id());
         }
@@ -170,6 +174,21 @@ public final class ArchiveKey {
                 return chunks.next(chunk, chunk.length, isLast);
             }
         };
+    }
+
+    /// Whether this key, or one of its variants, has encrypted the first chunk of an object.
+    private boolean authenticates(String object, byte[] salt, byte[] chunk) throws EOFException {
+        if (chunk.length < TAG_BYTES) throw new EOFException();
+        return Stream.concat(Stream.of(secret), variants.stream()).anyMatch(candidate -> {
+            var key = new ArchiveKey(candidate, variants).derive(object, salt);
+            try {
+                new ChunkCipher(Cipher.DECRYPT_MODE, key).next(chunk, chunk.length,
+                        chunk.length < CHUNK_BYTES + TAG_BYTES);
+                return true;
+            } catch (IOException otherKey) {
+                return false;
+            }
+        });
     }
 
     /// Encrypts or decrypts the chunks of one object, in their order.

@@ -90,6 +90,16 @@ class ClusterArchiveTest {
     }
 
     @Test
+    void changedKeyIdIsCorruption() throws IOException {
+        var file = write(archive("a"));
+        var bytes = Files.readAllBytes(file);
+        bytes[ArchiveKey.MAGIC.length] ^= 1;
+        Files.write(file, bytes);
+        assertThrows(DamagedObjectException.class, () -> read(archive("a"), PART));
+        assertThrows(WrongKeyException.class, () -> read(archive("b"), PART));
+    }
+
+    @Test
     void wrongKeyIsNoDamage() throws IOException {
         var file = write(archive("a"));
         assertThrows(WrongKeyException.class, () -> archive("b").checkOrDelete(PART));
