@@ -103,8 +103,8 @@ final class RestorePlanner {
     /// The right key comes before the advice of an earlier time, which gives up writes.
     private String explain(Defect defect) throws IOException {
         if (!defect.needsOtherKey()) return defect.message() + "\n" + advice();
-        return defect.message() + "\nrestore with the --key-file of that time, if there was one"
-                + "\nif you cannot: " + advice();
+        return defect.message() + "\nrestore with the --key-file of that time, "
+ + RestorePoint.NO_KEY_ADVICE                 + "\nif you cannot: " + advice();
     }
 
     /// Reads all objects of the time that it names, so that the operator's next command succeeds.

@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /// One moment in an archive, and the objects that restore it.
 public final class RestorePoint implements AutoCloseable {
+    /// Ends the advice about a wrong key. A caller that has a default key adds how to omit that.
+    public static final String NO_KEY_ADVICE = "or omit the option if there was no key";
     private static final Logger log = LoggerFactory.getLogger(RestorePoint.class);
 
     private final ObjectStore store;

@@ -4,15 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.bellwether.api.ClusterId;
 import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.ArchiveListing;
-import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
-import org.bellwether.archive.backups.format.ClusterArchive.Defect;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
@@ -42,17 +38,17 @@ final class ListBackupsCommand implements Runnable {
     private boolean verifies;
 
     @Option(names = "--key-file", paramLabel = "FILE",
-            description = "With --verify: the encryption key of the backups.")
-    private @Nullable Path keyFile;
+            description = "With --verify: an encryption key of the backups. Repeat it for earlier keys.")
+    private List<Path> keyFiles = new ArrayList<>();
 
     @Mixin
     private NodeOptions nodes = new NodeOptions();
 
     @Override
     public void run() {
-        var key = readKey();
+        var keys = readKeys();
         if (from != null) {
-            list(from, "", key);
+            list(from, "", keys);
             return;
         }
         var state = BackupsState.of(nodes.client());
@@ -61,27 +57,25 @@ final class ListBackupsCommand implements Runnable {
             throw new Failure(Exit.NO,
                     "no backups are scheduled; --from names where earlier ones are");
         }
-        list(NodeJson.text(schedule, "to"), NodeJson.text(state.fields(), "cluster_id"), key);
+        list(NodeJson.text(schedule, "to"), NodeJson.text(state.fields(), "cluster_id"), keys);
     }
 
     /// @param wanted the ID of the cluster that must have backups there; empty for any
-    private void list(String place, String wanted, @Nullable ArchiveKey key) {
+    private void list(String place, String wanted, List<ArchiveKey> keys) {
         var location = ArchiveOptions.locationOf(place);
         try (var store = location.open(ListBackupsCommand::warnAndRetry)) {
             var problems = new ArrayList<String>();
             boolean isEmpty = true;
             for (var cluster : ClusterArchive.clustersIn(store)) {
-                var archive = new ClusterArchive(store, cluster, key);
-                var listing = archive.list();
+                var listing = new ClusterArchive(store, cluster, null).list();
                 if (listing.end().index() == 0) continue;
                 if (wanted.isEmpty() || wanted.equals(cluster.toString())) isEmpty = false;
                 System.out.println("cluster " + cluster);
                 print(listing);
-                var unreadable = verifies ? verify(archive, listing) : Map.<String, Defect>of();
-                var usable = listing.forRestore(unreadable.keySet());
-                usable.spans().forEach(span -> System.out.println("can be restored: " + span));
-                usable.gaps().forEach(gap -> System.out.println("gap: " + gap));
-                problems.addAll(problemsOf(cluster, listing, unreadable));
+                var verification = new ArchiveVerification(store, cluster, listing, keys);
+                if (verifies) verification.readAll();
+                verification.printRanges();
+                problems.addAll(problemsOf(cluster, verification));
             }
             if (isEmpty)
                 problems.add(location + " has no backups"
@@ -98,56 +92,42 @@ final class ListBackupsCommand implements Runnable {
         return true;
     }
 
-    private static List<String> problemsOf(ClusterId cluster, ArchiveListing listing,
-            Map<String, Defect> unreadable) {
-        var corrupt = new HashMap<>(unreadable);
-        boolean hasOtherKeys = corrupt.values().removeIf(Defect::needsOtherKey);
+    private static List<String> problemsOf(ClusterId cluster, ArchiveVerification found) {
         var problems = new ArrayList<String>();
-        if (hasOtherKeys) {
-            problems.add("cluster " + cluster + " has objects with another key or none;"
-                    + " verify them with the --key-file of their time, if there was one");
+        if (found.needsOtherKeys()) {
+            problems.add("cluster " + cluster + " has objects whose key was not given;"
+                    + " pass --key-file once for each key that the backups have used");
         }
-        var newest = "the newest state of cluster " + cluster;
-        if (!restoresNewest(listing, corrupt)) {
-            problems.add(newest + " cannot be restored" + NEW_CHAIN);
+        var newest = "the newest state of cluster " + cluster + " cannot be restored";
+        if (found.isNewestLost()) {
+            problems.add(newest + NEW_CHAIN);
             return problems;
         }
-        if (!restoresNewest(listing, unreadable)) problems.add(newest + " needs those objects");
-        if (!corrupt.isEmpty())
+        if (!found.restoresNewest()) {
+            problems.add(newest + (found.needsOtherKeys()
+                    ? " without the right key"
+                    : " with any one of these keys; omit --key-file if it is not encrypted"
+                            + NEW_CHAIN));
+        }
+        if (found.hasCorruptObjects())
             problems.add("cluster " + cluster + " has corrupt objects" + NEW_CHAIN);
         return problems;
     }
 
-    private static boolean restoresNewest(ArchiveListing listing, Map<String, Defect> without) {
-        return listing.forRestore(without.keySet()).chainFor(ArchiveListing.NEWEST) != null;
-    }
-
-    private @Nullable ArchiveKey readKey() {
-        if (keyFile == null) return null;
-        if (!verifies) throw new Failure(Exit.USAGE, "--key-file needs --verify");
+    private List<ArchiveKey> readKeys() {
+        if (!verifies && !keyFiles.isEmpty())
+            throw new Failure(Exit.USAGE, "--key-file needs --verify");
+        var keys = new ArrayList<ArchiveKey>();
         try {
-            return ArchiveKey.read(keyFile);
+            for (var file : keyFiles) {
+                var key = ArchiveKey.read(file);
+                // Two copies of a key would divide the objects of one backup chain between them.
+                if (keys.stream().allMatch(known -> known.withId(key.id()) == null)) keys.add(key);
+            }
         } catch (IOException unusable) {
             throw new Failure(Exit.USAGE, String.valueOf(unusable.getMessage()));
         }
-    }
-
-    /// Prints the defects of the unreadable objects, and returns them by name.
-    private static Map<String, Defect> verify(ClusterArchive archive, ArchiveListing listing)
-            throws IOException {
-        var objects = new ArrayList<ArchiveObject>(listing.checked());
-        objects.addAll(listing.unchecked());
-        objects.addAll(listing.parts());
-        var unreadable = new HashMap<String, Defect>();
-        for (var object : objects) {
-            var defect = archive.defectOf(object);
-            if (defect == null) continue;
-            System.out.println(defect.message());
-            unreadable.put(object.name(), defect);
-        }
-        System.out.println(
-                "verified: %d objects, %d unreadable".formatted(objects.size(), unreadable.size()));
-        return unreadable;
+        return keys;
     }
 
     private static void print(ArchiveListing listing) {

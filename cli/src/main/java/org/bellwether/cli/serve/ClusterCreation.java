@@ -145,11 +145,23 @@ final class ClusterCreation {
             restore(new RestoreSource.OfArchive(point));
             ArchiveOptions.warnAboutDefects(point);
         } catch (IOException failed) {
-            // The advice names the options of `bell restore`.
-            throw new Failure(Exit.UNAVAILABLE, "cannot restore from " + wish.from() + ": "
-                    + FailureReason.of(failed).replaceAll("--(at|cluster|key-file)\\b",
-                            "--restore-$1"));
+            throw restoreFailure(
+                    "cannot restore from " + wish.from() + ": " + FailureReason.of(failed));
+        } catch (StartException failed) {
+            throw restoreFailure(FailureReason.of(failed));
         }
+    }
+
+    /// Adapts advice that names the options of `bell restore`.
+    private Failure restoreFailure(String reason) {
+        var advice = reason.replaceAll("--(at|cluster|key-file)(?![\\w-])", "--restore-$1");
+        var schedule = declared.backups();
+        if (schedule != null && schedule.keyFile() != null) {
+            advice = advice.replace(RestorePoint.NO_KEY_ADVICE, RestorePoint.NO_KEY_ADVICE
+                    + ". The default is the key-file of the cluster file, so to restore without a"
+                    + " key, also remove its [backups] section until the cluster is restored");
+        }
+        return new Failure(Exit.UNAVAILABLE, advice);
     }
 
     private void restore(RestoreSource source) throws StartException {

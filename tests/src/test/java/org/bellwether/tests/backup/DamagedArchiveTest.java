@@ -1,5 +1,6 @@
 package org.bellwether.tests.backup;
 
+import org.bellwether.tests.harness.BellProcess;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.bellwether.archive.backups.format.ArchiveListing;
@@ -148,14 +148,57 @@ class DamagedArchiveTest extends SingleNodeFixture {
         assertSays(", 2 keys", restore(Exit.OK, key));
 
         var verify = "backups list --from " + dir.resolve("backups") + " --verify";
-        for (var option : List.of("", " " + key)) {
-            var said = bell(Exit.NO, verify + option);
-            assertSays("with the --key-file of their time", said);
-            assertEquals(option.isEmpty(), said.contains("the newest state"), said);
-            assertFalse(said.contains("bell backups now"), said);
-        }
+        var said = bell(Exit.NO, verify);
+        assertSays("pass --key-file once for each key", said);
+        assertSays("the newest state", said);
+        assertFalse(said.contains("bell backups now"), said);
+        assertSays("not encrypted: ", bell(Exit.OK, verify + " " + key));
         harm(objects(FULL).getLast(), Harm.TRUNCATE);
         assertSays("bell backups now", bell(Exit.NO, verify + " " + key));
+    }
+
+    @Test
+    void verificationTakesTheKeysBeforeAndAfterARotation() throws Exception {
+        var earlier = " --key-file " + Files.writeString(dir.resolve("earlier"), "e".repeat(32));
+        var current = " --key-file " + Files.writeString(dir.resolve("current"), "c".repeat(32));
+        try (var _ = start(1 << 30)) {
+            schedule("--log-every 1h" + earlier);
+            write("before");
+            schedule("--log-every 1h" + current);
+            write("after");
+        }
+        var verify = "backups list --from " + dir.resolve("backups") + " --verify";
+        assertSays("whose key was not given", bell(Exit.NO, verify + current));
+        assertSays(" 0 unreadable", bell(Exit.OK, verify + current + earlier));
+        assertSays(" 0 unreadable", bell(Exit.OK, verify + current + earlier + current));
+
+        harm(objects(FULL).getFirst(), Harm.FLIP);
+        var said = bell(Exit.NO, verify + current + earlier);
+        assertSays("has corrupt objects", said);
+        assertFalse(said.contains("whose key was not given"), said);
+    }
+
+    @Test
+    void unencryptedBackupsAreRefusedWithAKey_andTheAdviceWorks() throws Exception {
+        createArchive("");
+        var backups = dir.resolve("backups");
+        var key = Files.writeString(dir.resolve("key"), "k".repeat(32));
+        assertSays("omit --key-file",
+                bell(Exit.NO, "backups list --verify --from " + backups + " --key-file " + key));
+        serveUntil("remove its [backups] section",
+                "[backups]\nto = " + backups + "\nkey-file = " + key);
+        serveUntil("restored " + KEYS + " keys", "");
+    }
+
+    private void serveUntil(String output, String section) throws IOException {
+        var file = Files.writeString(dir.resolve("cluster.conf"), "voters = 1\n" + section);
+        var http = Restores.address(port);
+        try (var node = BellProcess.start(("serve --dir %s/new --storage memory --http %s --peer %s"
+                + " --bootstrap --join %s --cluster-file %s --restore-from %s/backups")
+                .formatted(dir, http, Restores.address(port + 1), http, file, dir)
+                .split(" ", -1))) {
+            Await.until(node::text, () -> node.text().contains(output));
+        }
     }
 
     @Test
