@@ -57,8 +57,8 @@ public final class BackupChecks {
             var cluster = ClusterId.parse(note.text(Field.CLUSTER));
             var archive = new ClusterArchive(objects, cluster, null);
             if (!archive.hasBackupFrom(indexMin)) {
-                throw new IOException("it does not find the latest backup in " + location
-                        + ", which all nodes must share");
+                throw new IOException("the node cannot find the latest backup in " + location
+                        + ", which all nodes must share; check its mount or credentials");
             }
             archive.tryCreating();
         }

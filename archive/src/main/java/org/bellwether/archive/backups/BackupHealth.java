@@ -8,13 +8,13 @@ public enum BackupHealth {
     /// A checked backup and an unbroken log reach the last upload, and the next one is not overdue.
     HEALTHY(""),
     /// The schedule has no checked backup yet.
-    STARTING("nothing can be restored until the first backup is checked"),
+    STARTING("nothing can be restored until the first backup is verified"),
     /// Objects or entries are missing.
-    BROKEN("the backup chain is broken: the newest writes cannot be restored until a new full backup is checked"),
+    BROKEN("the backup chain is broken: the newest writes cannot be restored until a new full backup is verified"),
     /// An upload fails or is overdue, or a node's key file does not decrypt the backups.
     FAILING("backups fail; `bell backups` says why"),
     /// The schedule belongs to the cluster before a recovery.
-    STOPPED("backups have stopped with the recovery; `bell backups schedule` starts them again");
+    STOPPED("backups were disabled by `bell recover`; `bell backups schedule` starts them again");
 
     private final String warning;
 

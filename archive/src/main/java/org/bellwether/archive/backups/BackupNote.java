@@ -190,7 +190,7 @@ public final class BackupNote {
             return outcome;
         return new Outcome.Refused(
                 new Refusal.Conflict("no backups are scheduled: `bell backups schedule`"
-                        + " says where they go, and `bell backup` makes a single file"));
+                        + " enables them, and `bell backup` makes a single file"));
     }
 
     /// Returns a note whose log goes on after an index, with a new backup as its base.

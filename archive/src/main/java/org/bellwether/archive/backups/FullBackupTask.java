@@ -88,13 +88,13 @@ final class FullBackupTask extends UploadTask {
                     out.write(bytes);
                 node.releaseBackup();
             });
-            log.info("the backup of {} with {} keys is uploaded and checked",
+            log.info("the backup of {} with {} keys is uploaded and verified",
                     Instant.ofEpochMilli(backup.millis()), backup.keys());
             // Only a listing has its size.
             return archive.list(backup.index()).checked().stream()
                     .filter(each -> each.name().equals(backup.name())).findAny()
                     .orElseThrow(
-                            () -> new IOException(backup.name() + " is gone after its upload"));
+                            () -> new IOException(backup.name() + " is missing after its upload"));
         } finally {
             node.releaseBackup();
         }

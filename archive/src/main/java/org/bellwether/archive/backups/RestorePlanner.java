@@ -88,11 +88,11 @@ final class RestorePlanner {
         if (listing.newest() == null)
             return "the cluster has no full backup there, so nothing can be restored";
         if (closest != null && atMillis == ArchiveListing.NEWEST) {
-            return "the backups go on until %s, but the log after entry %d is missing"
+            return "the backups extend to %s, but the log after entry %d is missing"
                     .formatted(Instant.ofEpochMilli(all.end().millis()), closest.lastIndex())
                     + "\n" + advice();
         }
-        var message = "it has no state of " + Instant.ofEpochMilli(atMillis) + ", only of "
+        var message = "the backups do not cover " + Instant.ofEpochMilli(atMillis) + "; they cover "
                 + listing.spans().stream().map(Object::toString).collect(Collectors.joining(", "));
         if (closest == null) return message;
         return message + (closest.lastIndex() < all.end().index()
@@ -104,7 +104,7 @@ final class RestorePlanner {
     private String explain(Defect defect) throws IOException {
         if (!defect.needsOtherKey()) return defect.message() + "\n" + advice();
         return defect.message() + "\nrestore with the --key-file of that time, "
- + RestorePoint.NO_KEY_ADVICE                 + "\nif you cannot: " + advice();
+                + RestorePoint.NO_KEY_ADVICE + "\nif you cannot: " + advice();
     }
 
     /// Reads all objects of the time that it names, so that the operator's next command succeeds.

@@ -123,7 +123,7 @@ final class UploaderNode implements EntrySource {
                         answer.complete(note);
                     else
                         answer.completeExceptionally(
-                                new NotNowException("the note was not changed"));
+                                new NotNowException("the backup progress was not saved"));
                 }));
     }
 
@@ -149,7 +149,9 @@ final class UploaderNode implements EntrySource {
                 answer.complete(new Opened(opened.keys(), current.millis()));
             } else {
                 answer.completeExceptionally(
-                        new IOException(refusal == null ? "no backup can begin" : refusal.what()));
+                        new IOException(refusal == null
+                                ? "the node cannot start a backup now"
+                                : refusal.what()));
             }
         }));
     }

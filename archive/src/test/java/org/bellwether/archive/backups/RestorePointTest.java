@@ -93,7 +93,7 @@ class RestorePointTest {
     @ValueSource(longs = {999, 10_001})
     void momentOutsideOfTheArchiveIsRefused(long millis) {
         assertRefused(Instant.ofEpochMilli(millis),
-                "only of 1970-01-01T00:00:01Z to 1970-01-01T00:00:10Z");
+                "they cover 1970-01-01T00:00:01Z to 1970-01-01T00:00:10Z");
     }
 
     @ParameterizedTest

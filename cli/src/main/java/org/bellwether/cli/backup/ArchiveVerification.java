@@ -1,14 +1,14 @@
 package org.bellwether.cli.backup;
 
-import java.util.stream.IntStream;
-import java.util.Comparator;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.bellwether.api.ClusterId;
 import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.ArchiveListing;

@@ -58,7 +58,7 @@ public final class BackupsCommand implements Runnable {
         System.out.println("backups go to " + field.apply("to") + (field.apply("key_file").isEmpty()
                 ? ", not encrypted"
                 : ", encrypted with " + field.apply("key_file")));
-        System.out.println("a full one every %s from %s UTC, the log every %s"
+        System.out.println("a full backup every %s from %s UTC, the log every %s"
                 .formatted(field.apply("every"), field.apply("at"), field.apply("log_every")));
         System.out.println("kept: point-in-time recovery for %s, and %s daily and %s weekly backups"
                 .formatted(field.apply("keep"), field.apply("keep_daily"),
@@ -102,7 +102,7 @@ public final class BackupsCommand implements Runnable {
                 return state;
             } catch (Failure unanswered) {
                 throw new Failure(Exit.UNKNOWN, "outcome unknown: " + unanswered.getMessage()
-                        + "\nthe cluster has accepted the request; `bell backups` shows how it goes");
+                        + "\nthe cluster has accepted the request; `bell backups` shows its progress");
             }
         }
     }
@@ -264,7 +264,7 @@ public final class BackupsCommand implements Runnable {
             }
             BackupsState.of(client, Call.of("DELETE", PATH));
             if (state.isActive() && force) System.out.println(missing);
-            System.out.println("no backups are scheduled; those that exist stay");
+            System.out.println("no backups are scheduled; existing backups are kept");
         }
     }
 }

@@ -99,7 +99,7 @@ record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
     @Nullable
     String problem() {
         if (schedule() == null)
-            return "no backups are scheduled; `bell backups schedule` changes that";
+            return "no backups are scheduled; `bell backups schedule` enables them";
         if (!isActive()) return BackupHealth.STOPPED.warning();
         if (fields.get("error") instanceof String error) return "backups fail on " + error;
         if (fields.get("last_backup") == null) return BackupHealth.STARTING.warning();

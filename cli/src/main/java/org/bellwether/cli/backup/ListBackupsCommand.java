@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
                 "This machine needs access to the backup location. Exits with 1 if the latest state cannot be restored, or an object is corrupt."})
 final class ListBackupsCommand implements Runnable {
     private static final String NEW_CHAIN = "\nif the cluster still runs, `bell backups now`"
-            + " begins a new chain";
+            + " starts a new backup chain";
 
     @Option(names = "--from", paramLabel = "LOCATION",
             description = "Read this directory or s3:// URL, without contacting a node (default: the schedule's location).")
@@ -55,7 +55,7 @@ final class ListBackupsCommand implements Runnable {
         var schedule = state.schedule();
         if (schedule == null) {
             throw new Failure(Exit.NO,
-                    "no backups are scheduled; --from names where earlier ones are");
+                    "no backups are scheduled; to list earlier ones, pass --from LOCATION");
         }
         list(NodeJson.text(schedule, "to"), NodeJson.text(state.fields(), "cluster_id"), keys);
     }

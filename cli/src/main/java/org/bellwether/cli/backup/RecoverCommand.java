@@ -61,7 +61,7 @@ public final class RecoverCommand implements Runnable {
     @Override
     public void run() {
         if (!force) {
-            throw new Failure(Exit.USAGE, "this gives up the cluster that " + dir + " belongs to,"
+            throw new Failure(Exit.USAGE, "this abandons the cluster that " + dir + " belongs to,"
                     + " and all data that only its other nodes have. They stop when they reach this node."
                     + " Use --force if a majority"
                     + " of voters is permanently lost. Nothing was changed");

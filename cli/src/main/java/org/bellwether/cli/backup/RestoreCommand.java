@@ -127,7 +127,7 @@ public final class RestoreCommand implements Runnable {
             System.out.println("%s holds a new cluster of one node: revision %d, %d keys"
                     .formatted(dir, restored.revision(), restored.keys()));
             if (restored.founding().security().version() > 0)
-                System.out.println("it has the users and the certificate authority of the backup");
+                System.out.println("it has the users and the CA of the backup");
             if (restored.isHeld()) System.out.println(restored.adviceOnHold());
             System.out.println(NextStep.start(dir, owner,
                     (storage == StorageKind.MEMORY ? " --storage memory" : "")

@@ -58,7 +58,7 @@ public final class VerifyCommand implements Runnable {
     @Override
     public void run() {
         if (rangeKeys < 1 || rangeKeys > 100_000)
-            throw new Failure(Exit.USAGE, "--range-keys is from 1 to 100000");
+            throw new Failure(Exit.USAGE, "--range-keys must be from 1 to 100000");
         var members = ClusterStatus.of(nodes.client().ask(Call.get("/v1/cluster"))).members();
         var all = openAll(members, nodes::clientOfOnly);
         var opened = all.opened();
@@ -158,7 +158,7 @@ public final class VerifyCommand implements Runnable {
         try {
             return clients.apply(Address.parse(member.http()));
         } catch (IllegalArgumentException malformed) {
-            throw new Failure(Exit.UNAVAILABLE, "the announced HTTP address of "
+            throw new Failure(Exit.UNAVAILABLE, "the advertised HTTP address of "
                     + member.name() + " is invalid: " + malformed.getMessage());
         }
     }

@@ -81,7 +81,7 @@ final class ClusterCreation {
         if (others.isEmpty()) return;
         throw new Failure(Exit.NO, "all nodes are empty, but " + schedule.to()
                 + " has backups of the earlier cluster " + others.getLast() + ". To restore it, set"
-                + " --restore-from to that location. To give it up, choose another location for new backups");
+                + " --restore-from to that location. To start empty, choose another location for new backups");
     }
 
     private static List<ClusterId> clustersIn(ArchiveLocation location) {
@@ -203,7 +203,8 @@ final class ClusterCreation {
         var encoded = settings.encode();
         if (encoded.length() > Limits.SECURITY_BYTES_MAX) {
             throw new Failure(Exit.USAGE,
-                    "the users take more than " + Limits.SECURITY_BYTES_MAX + " bytes");
+                    "the users take more than " + Limits.SECURITY_BYTES_MAX
+                            + " bytes; declare fewer users or permissions in the cluster file");
         }
         return inherited.next(encoded);
     }

@@ -1,6 +1,5 @@
 package org.bellwether.node.state;
 
-import org.bellwether.request.RulesVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 
 /// Raises the version of the state machine's rules. The leader appends an entry for it, so all nodes change at the same
 /// position; there is no way back. This needs programs on all nodes that know the new rules, and an operator who asks for
@@ -157,7 +157,7 @@ public final class MachineUpgrade {
     public void expire(long nowNanos) {
         PendingCall.expire(requests, TimeoutCheck.ofDeadlines(nowNanos),
                 new Outcome.Unknown("the upgrade of the cluster version timed out;"
- + " `bell status` shows whether it has happened"));
+                        + " `bell status` shows whether it has happened"));
     }
 
     /// Returns the unanswered requests, and forgets them.
