@@ -22,8 +22,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -39,6 +37,7 @@ import org.bellwether.frontend.security.User;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
@@ -117,14 +116,6 @@ class EmbeddedNodeTest {
         assertEquals(VALUE, client(second).get(KEY).join().orElseThrow().value());
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - start < 60_000_000_000L, "timed out: " + what);
-            LockSupport.parkNanos(10_000_000);
-        }
-    }
-
     private static long voters(EmbeddedNode node) {
         return node.cluster().join().members().stream().filter(each -> each.member().voter())
                 .count();
@@ -136,7 +127,7 @@ class EmbeddedNodeTest {
         var second = add(EmbeddedNode.join(config(2), first.client()));
         var third = add(EmbeddedNode.join(config(3).name("third"), second.client()));
         client(third).put(KEY, VALUE).join();
-        await("three voters", () -> voters(third) == 3);
+        Await.until("three voters", () -> voters(third) == 3);
         assertEquals(VALUE, client(second).get(KEY).join().orElseThrow().value());
         first.close();
         client(second).put(KEY, KEY).join();

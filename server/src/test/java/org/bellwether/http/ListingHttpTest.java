@@ -23,6 +23,7 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.rocksdb.RocksConfig;
 import org.bellwether.storage.rocksdb.RocksStorage;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,7 +169,7 @@ class ListingHttpTest {
     @Test
     void itemHasTheFieldsOfASingleKey() throws Exception {
         try (var server = new TestServer(folder)) {
-            TestServer.await("a version that supports expiry", () -> {
+            Await.eagerly("a version that supports expiry", () -> {
                 try {
                     return server.put("/v1/kv/a?ttl=60s", "1").statusCode() == 201;
                 } catch (Exception broken) {

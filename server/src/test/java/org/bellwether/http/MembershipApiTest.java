@@ -20,13 +20,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.bellwether.api.Address;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +122,7 @@ class MembershipApiTest {
         var answer = ask(replica(), "POST", join("", UUID.randomUUID().toString()));
         assertEquals(200, answer.statusCode(), answer::body);
         var id = String.valueOf(object(answer).get("node_id"));
-        await("the name to be listed", () -> members(leader()).stream()
+        Await.eagerly("the name to be listed", () -> members(leader()).stream()
                 .anyMatch(member -> id.equals(member.get("id"))
                         && String.valueOf(member.get("name")).matches("n\\d+")));
     }
@@ -180,7 +180,7 @@ class MembershipApiTest {
     void theNumberOfNodesIsLimited_andTheLastVoterCannotBeRemoved(@TempDir Path dir)
             throws Exception {
         try (var only = cluster(dir, 1).getFirst()) {
-            await("a leader", () -> ask(only, "GET", "/readyz").statusCode() == 200);
+            Await.eagerly("a leader", () -> ask(only, "GET", "/readyz").statusCode() == 200);
             assertProblem(409, "conflict", "it is the only voter",
                     ask(only, "DELETE", "/v1/cluster/members/n1"));
             for (int nodes = 2; nodes <= 64; nodes++) {
@@ -204,12 +204,12 @@ class MembershipApiTest {
                 var name = "gone" + unique.incrementAndGet();
                 var id = String.valueOf(object(ask(asked, "POST",
                         join(name, UUID.randomUUID().toString()))).get("node_id"));
-                await("it to be listed", () -> member(asked, name) != null);
+                Await.eagerly("it to be listed", () -> member(asked, name) != null);
                 var target = "/v1/cluster/members/" + (byName ? name : id);
                 var removed = ask(asked, "DELETE", target);
                 assertEquals(200, removed.statusCode(), removed::body);
                 assertEquals("{\"done\":true}", removed.body());
-                await("it to be gone", () -> member(asked, name) == null);
+                Await.eagerly("it to be gone", () -> member(asked, name) == null);
                 // Removing a node again succeeds by its ID. Its name is unknown then.
                 assertEquals(200, ask(asked, "DELETE", "/v1/cluster/members/" + id).statusCode());
                 assertProblem(400, "bad_request", "neither the name nor the ID",
@@ -273,7 +273,7 @@ class MembershipApiTest {
                 var answer = ask(asked, "PUT", "/v1/cluster/voters?target=" + target);
                 assertEquals(200, answer.statusCode(), answer::body);
                 for (var server : servers) {
-                    await("all to know", () -> number(object(ask(server, "GET", "/v1/cluster")),
+                    Await.eagerly("all to know", () -> number(object(ask(server, "GET", "/v1/cluster")),
                             "voters_target") == target);
                 }
             }
@@ -286,10 +286,10 @@ class MembershipApiTest {
             for (boolean on : new boolean[]{true, false}) {
                 // Refused until the state machine has been upgraded to the version that all nodes
                 // support.
-                await("the switch", () -> ask(asked, "PUT",
+                Await.eagerly("the switch", () -> ask(asked, "PUT",
                         "/v1/cluster/lease?reads=" + (on ? "on" : "off")).statusCode() == 200);
                 for (var server : servers) {
-                    await("all to know", () -> Boolean.valueOf(on).equals(
+                    Await.eagerly("all to know", () -> Boolean.valueOf(on).equals(
                             object(ask(server, "GET", "/v1/cluster")).get("lease_reads")));
                     var read = ask(server, "GET", "/v1/kv/nothing?consistency=lease");
                     assertEquals("lease",
@@ -323,7 +323,7 @@ class MembershipApiTest {
     void theClusterStatusHasTheHealthOfEachNode() throws Exception {
         removeNodesThatNeverStarted();
         for (var asked : new Server[]{leader(), replica()}) {
-            await("all to be heard and level once", () -> members(asked).stream()
+            Await.eagerly("all to be heard and level once", () -> members(asked).stream()
                     .filter(member -> Boolean.TRUE.equals(member.get("voter")))
                     .allMatch(member -> number(member, "heard_ms") >= 0
                             && number(member, "lag_ms") >= 0 && number(member, "lag") >= 0));
@@ -344,7 +344,7 @@ class MembershipApiTest {
             assertEquals(200, removed.statusCode(), removed::body);
         }
         for (var server : servers)
-            await("all to know", () -> members(server).size() == servers.size());
+            Await.eagerly("all to know", () -> members(server).size() == servers.size());
     }
 
     @Test
@@ -395,10 +395,6 @@ class MembershipApiTest {
         }
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        TestServer.await(what, condition);
-    }
-
     /// The node that all nodes know as the leader.
     private Server leader() {
         awaitLeader();
@@ -411,7 +407,7 @@ class MembershipApiTest {
     }
 
     private void awaitLeader() {
-        await("one leader for all", () -> servers.stream()
+        Await.eagerly("one leader for all", () -> servers.stream()
                 .map(server -> ask(server, "GET", "/readyz").headers().firstValue("KV-Leader"))
                 .distinct().count() == 1 && servers.stream().anyMatch(this::leads));
     }

@@ -19,12 +19,11 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
-import org.bellwether.resp.FakeNode;
-import org.bellwether.resp.RespClient;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -72,7 +71,7 @@ class HandoverTest {
 
     private void makeLeader(int node) {
         var transfer = new Command.Transfer(servers.get(node).self().id());
-        FakeNode.await("a transfer", () -> write(node, transfer) instanceof Outcome.Applied);
+        Await.eagerly("a transfer", () -> write(node, transfer) instanceof Outcome.Applied);
     }
 
     private RespClient connect(int node) throws IOException {
@@ -104,7 +103,7 @@ class HandoverTest {
             worker.line("BRPOP jobs 0");
             var redis = threads.submit(() -> incrementUntilClosed(ofRedis));
             var java = threads.submit(() -> putUntilRefused(ofJava));
-            FakeNode.await("some writes", () -> ofRedis.get() > SOME && ofJava.get() > SOME);
+            Await.eagerly("some writes", () -> ofRedis.get() > SOME && ofJava.get() > SOME);
             if (leaves) {
                 write(0, new Command.Remove(servers.getFirst().self().id())).orThrow();
             } else {

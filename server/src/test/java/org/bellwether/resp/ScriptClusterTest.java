@@ -16,6 +16,7 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -77,7 +78,7 @@ class ScriptClusterTest {
     private void moveLeadershipTo(int node) {
         var server = servers.get(node);
         var store = server.client(Runnable::run);
-        FakeNode.await("a leader that serves", () -> {
+        Await.eagerly("a leader that serves", () -> {
             store.write(new Command.Transfer(server.self().id()), FakeNode.HANG).join();
             return store.node().join().leads() && servers.stream().allMatch(each -> {
                 var view = each.client(Runnable::run).node().join();

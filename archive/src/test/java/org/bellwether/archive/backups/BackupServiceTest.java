@@ -41,6 +41,7 @@ import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.raft.Entry;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -172,7 +173,7 @@ class BackupServiceTest {
         var unfinished = Files.createFile(dir.resolve("full-trial.1.part"));
         change(BackupNote.requesting(store));
         await("the error", note -> note.error().contains("cannot delete"));
-        LocalCluster.await("the other deletions",
+        Await.eagerly("the other deletions",
                 () -> Files.notExists(unchecked) && Files.notExists(unfinished));
     }
 
@@ -250,7 +251,7 @@ class BackupServiceTest {
     }
 
     private void await(String what, Predicate<BackupNote> condition) {
-        LocalCluster.await(what, () -> onLoop(
+        Await.eagerly(what, () -> onLoop(
                 () -> condition.test(Objects.requireNonNull(BackupNote.of(store.settings())))));
     }
 

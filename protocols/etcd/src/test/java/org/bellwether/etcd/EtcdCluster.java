@@ -24,6 +24,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 
 /// A [LocalCluster] in which each node has its port for etcd. A test controls the messages between
 /// the nodes and their wall clock, and can use their stores directly.
@@ -59,7 +60,7 @@ public final class EtcdCluster implements AutoCloseable {
             gateways.put(node, new Gateway(port.bind(anyPort, loops.openSockets(0))));
         }
         nodes.awaitReady();
-        LocalCluster.await("the version of the rules", () -> nodes.nodes().stream()
+        Await.eagerly("the version of the rules", () -> nodes.nodes().stream()
                 .allMatch(node -> node.metadata().version() == rulesVersion));
     }
 

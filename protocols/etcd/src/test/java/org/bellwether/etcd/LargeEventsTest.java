@@ -24,7 +24,7 @@ import org.bellwether.etcd.proto.WatchLine;
 import org.bellwether.etcd.proto.WatchRequest;
 import org.bellwether.etcd.proto.WatchResponse;
 import org.bellwether.etcd.rpc.JsonMessages;
-import org.bellwether.node.LocalCluster;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,7 +51,7 @@ class LargeEventsTest {
     void allMemoryIsReleased() throws Exception {
         for (var client : clients)
             client.close();
-        LocalCluster.await("free memory", () -> cluster.clientBytes() == 0);
+        Await.eagerly("free memory", () -> cluster.clientBytes() == 0);
     }
 
     @AfterAll
@@ -167,7 +167,7 @@ class LargeEventsTest {
     void eventsArriveWhileIdleClientsHoldMostOfTheMemory() throws Exception {
         for (int i = 0; i < 2; i++)
             open("KV/Put").send(ByteBuffer.allocate(5).putInt(1, MEMORY_BYTES / 5 * 2).array());
-        LocalCluster.await("scarce memory", () -> cluster.clientBytes() > MEMORY_BYTES / 2);
+        Await.eagerly("scarce memory", () -> cluster.clientBytes() > MEMORY_BYTES / 2);
         var stream = watch("idle", "");
         assertEquals(putAll("idle", 20), keysOf(next(stream)));
     }

@@ -15,8 +15,8 @@ import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
 import org.bellwether.etcd.proto.CandidateRequest;
 import org.bellwether.etcd.proto.RangeRequest;
-import org.bellwether.node.LocalCluster;
 import org.bellwether.raft.Message;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,7 +46,7 @@ class LockServiceTest {
         long before = versionOf(gateway, lease);
         var answer = gateway.begin(path,
                 CandidateRequest.newBuilder().setName(Gateway.bytes(NAME)).setLease(lease).build());
-        LocalCluster.await("the key", () -> versionOf(gateway, lease) > before);
+        Await.eagerly("the key", () -> versionOf(gateway, lease) > before);
         return answer;
     }
 
@@ -84,7 +84,7 @@ class LockServiceTest {
                     && append.previous().index() + append.entries().size() > released;
             leader.loop.execute(() -> held
                     .forEach(message -> leader.transport.send(lagging.self.id(), message)));
-            LocalCluster.await("the release", () -> lagging.view().appliedIndex() == released);
+            Await.eagerly("the release", () -> lagging.view().appliedIndex() == released);
             lagging.transport.dropsReceived = _ -> false;
 
             assertTrue(waiting.get().body().contains("session is expired"), waiting.get().body());
@@ -105,7 +105,7 @@ class LockServiceTest {
             var last = lock(gateway, 5);
             revoke(cluster, 1);
             cancelled.cancel(true);
-            LocalCluster.await("the clean-up", () -> versionOf(gateway, 4) == 0);
+            Await.eagerly("the clean-up", () -> versionOf(gateway, 4) == 0);
             assertFalse(first.isDone());
             revoke(cluster, 2);
             assertGranted(first);
@@ -129,7 +129,7 @@ class LockServiceTest {
 
             repeated.cancel(true);
 
-            LocalCluster.await("the clean-up", () -> versionOf(cluster.gateway(), 3) == 0);
+            Await.eagerly("the clean-up", () -> versionOf(cluster.gateway(), 3) == 0);
         }
     }
 
@@ -150,7 +150,7 @@ class LockServiceTest {
 
             cleanedUp.set(false);
             earlier.cancel(true);
-            LocalCluster.await("the clean-up", cleanedUp::get);
+            Await.eagerly("the clean-up", cleanedUp::get);
             assertEquals(2, versionOf(cluster.gateway(), 2));
         }
     }

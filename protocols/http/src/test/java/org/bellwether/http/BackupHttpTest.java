@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Limits;
 import org.bellwether.storage.TableFormat;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,7 +129,7 @@ class BackupHttpTest {
             assertEquals("1", HttpNode.header(refused, "Retry-After"));
             for (var each : open)
                 each.close();
-            TestServer.await("room for another", () -> asksForABackup(node) == 200);
+            Await.eagerly("room for another", () -> asksForABackup(node) == 200);
         } finally {
             for (var each : open)
                 each.close();
@@ -150,9 +151,9 @@ class BackupHttpTest {
         try (var node = new HttpNode(folder, Limits.DEFAULT)) {
             fillBeyondBuffers(node);
             try (var _ = begun(node, BACKUP.repeat(Limits.BACKUPS_MAX))) {
-                TestServer.await("all places to be taken", () -> asksForABackup(node) == 503);
+                Await.eagerly("all places to be taken", () -> asksForABackup(node) == 503);
             }
-            TestServer.await("room for another", () -> asksForABackup(node) == 200);
+            Await.eagerly("room for another", () -> asksForABackup(node) == 200);
             for (int i = 1; i < Limits.BACKUPS_MAX; i++)
                 open.add(begun(node, BACKUP));
             assertEquals(200, asksForABackup(node));

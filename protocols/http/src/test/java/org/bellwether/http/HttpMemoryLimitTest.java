@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -65,7 +66,7 @@ class HttpMemoryLimitTest {
         // All earlier requests are processed before this one, because there is only one loop.
         for (int i = 0; i < 50; i++)
             assertEquals(200, other.get("/livez").read().status());
-        TestServer.await("responses that no client reads", () -> server.heldBytes() > 2 * MIB);
+        Await.eagerly("responses that no client reads", () -> server.heldBytes() > 2 * MIB);
         long held = server.heldBytes();
         assertTrue(held <= HELD_MAX, held + " bytes");
         long direct = PlatformDependent.usedDirectMemory() - before;
@@ -83,7 +84,7 @@ class HttpMemoryLimitTest {
             }
         }
         assertTrue(served >= greedy.size(), "only " + served);
-        TestServer.await("nothing to be held", () -> server.heldBytes() == 0);
+        Await.eagerly("nothing to be held", () -> server.heldBytes() == 0);
         assertEquals(LARGE, other.get("/v1/kv/large").read().body());
     }
 
@@ -121,7 +122,7 @@ class HttpMemoryLimitTest {
             client.send("GET /v1/kv/large HTTP/1.1\r\nHost: h\r\n\r\n".repeat(PIPELINE));
             for (int i = 0; i < 50; i++)
                 assertEquals(200, next.get("/livez").read().status());
-            TestServer.await("responses that the client does not read",
+            Await.eagerly("responses that the client does not read",
                     () -> generous.heldBytes() > 2 * MIB);
             long held = generous.heldBytes();
             long most = Limits.HTTP_READS_MAX * MIB + Limits.HTTP_UNSENT_BYTES_MAX;
@@ -145,9 +146,9 @@ class HttpMemoryLimitTest {
                 greedy.add(client);
                 client.send(get);
             }
-            TestServer.await("too much to be held", () -> small.heldBytes() > most);
+            Await.eagerly("too much to be held", () -> small.heldBytes() > most);
             assertEquals(200, polite.get("/v1/kv/k").read().status());
-            TestServer.await("room", () -> small.heldBytes() <= most);
+            Await.eagerly("room", () -> small.heldBytes() <= most);
             int gone = 0;
             for (var client : greedy) {
                 try {
@@ -167,7 +168,7 @@ class HttpMemoryLimitTest {
             greedy().send("PUT /v1/kv/k" + i + " HTTP/1.1\r\nHost: h\r\nContent-Length: "
                     + LARGE.length() + "\r\n\r\n", LARGE.substring(1));
         }
-        TestServer.await("little memory to be left",
+        Await.eagerly("little memory to be left",
                 () -> server.heldBytes() > HELD_MAX - 2 * MIB);
         assertEquals(200, other.get("/livez").read().status());
         long held = server.heldBytes();
@@ -184,7 +185,7 @@ class HttpMemoryLimitTest {
         assertTrue(refused <= 17, refused + " refused");
         for (var client : greedy)
             client.close();
-        TestServer.await("nothing to be held", () -> server.heldBytes() == 0);
+        Await.eagerly("nothing to be held", () -> server.heldBytes() == 0);
         assertEquals(201, other.put("/v1/kv/another", LARGE).read().status());
     }
 
@@ -193,7 +194,7 @@ class HttpMemoryLimitTest {
     void heldWriteEndsAtItsTimeout() throws Exception {
         server.disk.hold();
         var first = greedy().put("/v1/kv/first", LARGE);
-        TestServer.await("the first write", () -> server.heldBytes() > MIB);
+        Await.eagerly("the first write", () -> server.heldBytes() > MIB);
         other.put("/v1/kv/second?timeout=50ms", LARGE).read().assertProblem(503, "\"overloaded\"");
         server.disk.letGo();
         assertEquals(201, first.read().status());
@@ -213,7 +214,7 @@ class HttpMemoryLimitTest {
                 throw new AssertionError(broken);
             }
         });
-        TestServer.await("a write that waits for the first one", () -> server.heldBytes() > MIB);
+        Await.eagerly("a write that waits for the first one", () -> server.heldBytes() > MIB);
         for (int i = 0; i < 50; i++)
             assertEquals(200, other.get("/livez").read().status());
         long held = server.heldBytes();
@@ -222,6 +223,6 @@ class HttpMemoryLimitTest {
         for (int i = 0; i < PIPELINE; i++)
             assertEquals(201, client.read().status());
         writer.join();
-        TestServer.await("nothing to be held", () -> server.heldBytes() == 0);
+        Await.eagerly("nothing to be held", () -> server.heldBytes() == 0);
     }
 }

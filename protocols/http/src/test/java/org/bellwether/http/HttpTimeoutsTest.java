@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
 import org.bellwether.api.Limits;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -213,7 +214,7 @@ class HttpTimeoutsTest {
                 tooMany.assertEnded();
             }
             open.removeLast().close();
-            TestServer.await("room for one more", () -> {
+            Await.eagerly("room for one more", () -> {
                 try (var more = server.connect()) {
                     return more.get("/livez").read().status() == 200;
                 } catch (Exception refused) {

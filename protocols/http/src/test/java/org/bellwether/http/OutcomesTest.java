@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.bellwether.api.Limits;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +58,7 @@ class OutcomesTest {
             // This one changes nothing, so that is known.
             assertProblem(503, "no_leader", server.delete("/v1/kv/absent?timeout=200ms"));
             server.disk.letGo();
-            TestServer.await("the write to come through", () -> server.revision() > 0);
+            Await.eagerly("the write to come through", () -> server.revision() > 0);
             assertEquals("v", server.get("/v1/kv/k").body());
         }
     }
@@ -67,7 +68,7 @@ class OutcomesTest {
         try (var server = new TestServer(dir)) {
             assertEquals(201, server.put("/v1/kv/k", "v").statusCode());
             server.folder.full = true;
-            TestServer.await("the disk to be full", () -> {
+            Await.eagerly("the disk to be full", () -> {
                 try {
                     return server.put("/v1/kv/big", "v".repeat(10_000)).statusCode() == 507;
                 } catch (Exception broken) {

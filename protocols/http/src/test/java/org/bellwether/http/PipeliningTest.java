@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.SlowTables;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -142,7 +143,7 @@ class PipeliningTest {
                 throw new UncheckedIOException(broken);
             }
         });
-        TestServer.await("the sender to be stopped by the server", () -> {
+        Await.eagerly("the sender to be stopped by the server", () -> {
             int before = sent.get();
             long start = System.nanoTime();
             while (System.nanoTime() - start < 300_000_000L)

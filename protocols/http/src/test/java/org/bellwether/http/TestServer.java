@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Ack;
@@ -61,6 +60,7 @@ import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
+import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.MemoryNetwork;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +69,6 @@ import org.jspecify.annotations.Nullable;
 /// the given number of members; the others never start.
 final class TestServer implements AutoCloseable {
     static final Duration HANG = Duration.ofSeconds(60);
-    /// Between two checks of a condition, so that they leave the processor to the server.
-    private static final long POLL_NANOS = 100_000;
     private static final LogConfig LOG = new LogConfig(1 << 20, 0, 1 << 18);
     private static final NodeId SELF = new NodeId(new UUID(0, 1));
 
@@ -168,7 +166,7 @@ final class TestServer implements AutoCloseable {
         started.get(HANG.toSeconds(), TimeUnit.SECONDS);
         address = http.bind(new Address("127.0.0.1", 0), loops.openSockets(0));
         if (members == 1) {
-            await("a leader that is ready", () -> {
+            Await.eagerly("a leader that is ready", () -> {
                 var view = store.node().join();
                 return view.leads() && view.notReady() == null;
             });
@@ -272,15 +270,6 @@ final class TestServer implements AutoCloseable {
 
     private static UnaryOperator<HttpRequest.Builder> with(String... headers) {
         return request -> headers.length == 0 ? request : request.headers(headers);
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > HANG.toNanos())
-                throw new AssertionError("waited in vain for " + what);
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 
     @Override

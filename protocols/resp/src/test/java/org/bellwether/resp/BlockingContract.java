@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ abstract class BlockingContract {
     }
 
     void awaitBlocked(long count) {
-        FakeNode.await(count + " blocked clients", () -> blockedClients(client) == count);
+        Await.eagerly(count + " blocked clients", () -> blockedClients(client) == count);
     }
 
     /// Returns a new client that waits in this command.

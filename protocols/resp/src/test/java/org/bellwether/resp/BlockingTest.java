@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.List;
 import org.bellwether.api.Limits;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -55,11 +56,11 @@ class BlockingTest extends BlockingContract {
             app.say("AUTH app long-enough");
             assertTrue(app.say("BLPOP other 0").toString().startsWith("-NOPERM"));
             app.line("BLPOP q 0");
-            FakeNode.await("a blocked client", () -> blockedClients(admin) == 1);
+            Await.eagerly("a blocked client", () -> blockedClients(admin) == 1);
             admin.say("ACL SETUSER app resetkeys ~other*");
             assertTrue(app.read().toString().startsWith("-NOPERM"));
             app.line("BLPOP other 0");
-            FakeNode.await("a blocked client", () -> blockedClients(admin) == 1);
+            Await.eagerly("a blocked client", () -> blockedClients(admin) == 1);
             secure.letGoAndStop();
             app.assertEnded();
         }
@@ -76,7 +77,7 @@ class BlockingTest extends BlockingContract {
             subscriber.say("SUBSCRIBE results");
             ofSentinel.say("SUBSCRIBE +switch-master");
             waiter.line("BLPOP q 0");
-            FakeNode.await("a blocked client", () -> blockedClients(idle) == 1);
+            Await.eagerly("a blocked client", () -> blockedClients(idle) == 1);
             own.store(store -> {
                 store.leads = false;
                 store.leaderServes = false;

@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +16,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,7 +54,7 @@ class BusyClusterTest {
     }
 
     private void awaitClient(String part) {
-        await(part, () -> new CacheClient(admin).say("CLIENT LIST").contains(part));
+        Await.eagerly(part, () -> new CacheClient(admin).say("CLIENT LIST").contains(part));
     }
 
     /// Keeps the leader busy for 5 seconds.
@@ -65,7 +65,7 @@ class BusyClusterTest {
     }
 
     private void releaseLeader() {
-        await("a script to kill", () -> new CacheClient(admin).say("SCRIPT KILL").contains("OK"));
+        Await.eagerly("a script to kill", () -> new CacheClient(admin).say("SCRIPT KILL").contains("OK"));
     }
 
     private static void assertError(String code, Object reply) {
@@ -92,7 +92,7 @@ class BusyClusterTest {
         var guilty = ports.connect(replica);
         guilty.say("CLIENT SETNAME guilty");
         guilty.send("EVAL", ENDLESS, "0");
-        await("the second script", () -> forwarded.get() > 0);
+        Await.eagerly("the second script", () -> forwarded.get() > 0);
         var clients = new ArrayList<RespClient>();
         for (var node : ports.leaderAndReplica()) {
             clients.add(ports.connect(node).lines("INCR n; ".repeat(600)));
@@ -112,7 +112,7 @@ class BusyClusterTest {
     void aConnectionHasFewHeavyCommandsInTheStore() throws IOException {
         occupyLeader();
         var heavy = ports.connect(replica).lines("ZREMRANGEBYRANK z 0 9999; ".repeat(500));
-        await("the first removals", () -> forwarded.get() > 0);
+        Await.eagerly("the first removals", () -> forwarded.get() > 0);
         assertEquals(0L, ports.connect(replica).say("ZCARD z"));
 
         assertTrue(forwarded.get() <= 32, forwarded::toString);
@@ -128,10 +128,10 @@ class BusyClusterTest {
         occupyLeader();
         forwarded.set(0);
         heavy.lines((script + "5000000; ").repeat(10));
-        await("the slow scripts", () -> forwarded.get() > 0);
+        Await.eagerly("the slow scripts", () -> forwarded.get() > 0);
         int scripts = forwarded.get();
         var other = ports.connect(replica).line("INCRBY n 0");
-        await("the other write", () -> forwarded.get() > scripts);
+        Await.eagerly("the other write", () -> forwarded.get() > scripts);
         releaseLeader();
 
         assertTrue((Long) other.read() < 10);
@@ -142,7 +142,7 @@ class BusyClusterTest {
     void aClientMaySendManyCommandsAndLeave() throws IOException {
         ports.connect(leader).lines("DEL k; INCR n; ".repeat(200)).close();
 
-        await("all commands", () -> new CacheClient(admin).say("GET n").contains("200"));
+        Await.eagerly("all commands", () -> new CacheClient(admin).say("GET n").contains("200"));
     }
 
     @Test
@@ -225,7 +225,7 @@ class BusyClusterTest {
         assertError("ERR", script.read());
         for (var node : ports.leaderAndReplica()) {
             var operator = new CacheClient(ports.connect(node));
-            await("the ends of the pops",
+            Await.eagerly("the ends of the pops",
                     () -> Stream.of("incr", "lpop", "blpop", "blmove", "exec", "NULL")
                             .map("cmd="::concat).noneMatch(operator.say("CLIENT LIST")::contains));
         }
@@ -260,10 +260,10 @@ class BusyClusterTest {
         var client = ports.connect(replica).line("INCR n");
 
         for (var node : ports.cluster.nodes())
-            await("the warning", () -> warnsOfReplica(node));
+            Await.eagerly("the warning", () -> warnsOfReplica(node));
         admin.say("SCRIPT KILL");
         assertEquals(1L, client.read());
-        await("its end", () -> !warnsOfReplica(leader));
+        Await.eagerly("its end", () -> !warnsOfReplica(leader));
     }
 
     private boolean warnsOfReplica(RunningNode node) {

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.bellwether.testing.Await;
 
 /// Uses a server as a cache. An error reply fails the test.
 record CacheClient(RespClient connection) implements AutoCloseable {
@@ -51,14 +52,14 @@ record CacheClient(RespClient connection) implements AutoCloseable {
 
     /// Waits until a new node has its rules, and has counted its rows.
     void awaitReady() {
-        FakeNode.await("the rules", () -> {
+        Await.eagerly("the rules", () -> {
             try {
                 return "+OK".equals(String.valueOf(connection.say("CONFIG SET maxmemory 1gb")));
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
         });
-        FakeNode.await("the count", () -> info("used_memory_dataset") > 0);
+        Await.eagerly("the count", () -> info("used_memory_dataset") > 0);
     }
 
     @Override

@@ -3,14 +3,15 @@ package org.bellwether.resp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.List;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.util.List;
 
 /// A script that was sent with `EVAL` is replicated once it has been called often.
 @Timeout(120)
@@ -27,7 +28,7 @@ class CarriedScriptsTest {
 
             for (int i = 0; i < 20; i++)
                 assertEquals(1L, client.call("EVALSHA", sha, "0"));
-            FakeNode.await("the script in the tables", node::hasReplicatedScript);
+            Await.eagerly("the script in the tables", node::hasReplicatedScript);
             assertEquals(1L, client.call("EVALSHA", sha, "0"));
 
             client.say("SCRIPT FLUSH");

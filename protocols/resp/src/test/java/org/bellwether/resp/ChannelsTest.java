@@ -21,6 +21,7 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.pubsub.Channels;
+import org.bellwether.testing.Await;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,7 +119,7 @@ class ChannelsTest {
     void closedConnectionHasNoSubscriptions() throws Exception {
         listener.say("SUBSCRIBE c");
         listener.close();
-        FakeNode.await("the subscription to end", () -> {
+        Await.eagerly("the subscription to end", () -> {
             try {
                 return speaker.say("PUBLISH c 1").equals(0L);
             } catch (IOException broken) {
@@ -269,7 +270,7 @@ class ChannelsTest {
             for (var each : clients)
                 each.close();
         }
-        FakeNode.await("nothing more to be held", () -> {
+        Await.eagerly("nothing more to be held", () -> {
             try {
                 return node.heldBytes() <= heldBefore;
             } catch (Exception broken) {

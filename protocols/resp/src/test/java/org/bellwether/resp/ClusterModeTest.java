@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.NodeId;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -87,7 +88,7 @@ class ClusterModeTest extends FakeNodeFixture {
     void lastLeaderKeepsTheSlotsUntilTheNextOne() throws Exception {
         leads(false);
         var second = new NodeId(new UUID(7, 2));
-        FakeNode.await("the leader check", () -> second.equals(node.lastLeader()));
+        Await.eagerly("the leader check", () -> second.equals(node.lastLeader()));
         node.store(store -> {
             store.hasLeader = false;
             return true;

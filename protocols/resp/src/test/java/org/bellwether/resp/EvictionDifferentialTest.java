@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Setting;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,7 +132,7 @@ class EvictionDifferentialTest {
             ours.send(phase);
             // Redis notes the time of a use in whole seconds.
             if (policy.contains("-lr"))
-                FakeNode.await("Redis's clock", () -> theirs.info("lru_clock") != clock);
+                Await.eagerly("Redis's clock", () -> theirs.info("lru_clock") != clock);
         }
         long limit = ours.info("used_memory_dataset");
         ours.say("CONFIG SET maxmemory " + limit);
@@ -139,7 +140,7 @@ class EvictionDifferentialTest {
         var overflow = writes(KeyClass.NEW);
         theirs.send(overflow);
         ours.send(overflow);
-        FakeNode.await("evictions", () -> ours.info("used_memory_dataset") <= limit);
+        Await.eagerly("evictions", () -> ours.info("used_memory_dataset") <= limit);
     }
 
     private static List<String> join(List<String> first, List<String> second) {

@@ -13,8 +13,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
@@ -35,13 +33,12 @@ import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.connection.RespConnection;
 import org.bellwether.resp.connection.RespNode;
+import org.bellwether.testing.Await;
 import org.jspecify.annotations.Nullable;
 
 /// A [FakeStore] behind a real [RespServer] on a real port.
 public final class FakeNode implements AutoCloseable {
     static final Duration HANG = Duration.ofSeconds(60);
-    /// Between two checks of a condition, so that they leave the processor to the server.
-    private static final long POLL_NANOS = 100_000;
     static final RespBounds BOUNDS = RespBounds.of(Limits.DEFAULT);
 
     private static final Address LOOPBACK = new Address("127.0.0.1", 0);
@@ -272,7 +269,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     void awaitHeld(int count) {
-        await(count + " questions", () -> held() == count);
+        Await.eagerly(count + " questions", () -> held() == count);
     }
 
     int held() {
@@ -280,15 +277,6 @@ public final class FakeNode implements AutoCloseable {
             return store(FakeStore::heldCount);
         } catch (Exception broken) {
             throw new AssertionError(broken);
-        }
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > HANG.toNanos())
-                throw new AssertionError("waited in vain for " + what);
-            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

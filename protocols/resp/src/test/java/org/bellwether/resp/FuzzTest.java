@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.bellwether.api.Address;
 import org.bellwether.resp.protocol.Conversation;
+import org.bellwether.testing.Await;
 import org.bellwether.testing.SocketSetup;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,7 +100,7 @@ class FuzzTest {
     private static long usedBytes(RespClient wellBehaved, Process process, BufferedReader out)
             throws IOException {
         assertEquals("+OK", wellBehaved.say("FLUSHALL"));
-        FakeNode.await("connections to end", () -> {
+        Await.eagerly("connections to end", () -> {
             try {
                 return wellBehaved.say("INFO clients").toString()
                         .contains("connected_clients:1\r\n");

@@ -19,6 +19,7 @@ import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.protocol.Conversation;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.protocol.RequestParser;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,7 +109,7 @@ class HostileRequestTest {
                 }
             });
             // The node stops reading from the client when the socket buffers are full.
-            FakeNode.await("the client to block",
+            Await.eagerly("the client to block",
                     () -> flood.getState() == Thread.State.RUNNABLE
                             && unread(node, stranger.port()));
             long held = node.heldBytes();

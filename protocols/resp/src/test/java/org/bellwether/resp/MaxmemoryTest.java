@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class MaxmemoryTest {
         limit(1 << 30, policy);
         // Uses count from the next tick on, at which this key expires at the earliest.
         client.say("SET tick v PX 1");
-        FakeNode.await("a tick", () -> client.info("expired_keys") == 1);
+        Await.eagerly("a tick", () -> client.info("expired_keys") == 1);
     }
 
     private long stored() {
@@ -100,12 +101,12 @@ class MaxmemoryTest {
             }
             default -> {
                 script(8_000, "'SET', i, 'v', 'PX', 1");
-                FakeNode.await("expiry", () -> client.say("EXISTS 1").equals("0"));
+                Await.eagerly("expiry", () -> client.say("EXISTS 1").equals("0"));
             }
         }
         limit(100_000, policy);
         client.repeat(70, "SET page:# " + VALUE);
-        FakeNode.await("the removal", () -> stored() < 95_000);
+        Await.eagerly("the removal", () -> stored() < 95_000);
         assertEquals(0, client.info("evicted_keys"));
     }
 
@@ -123,7 +124,7 @@ class MaxmemoryTest {
     void chosenKeysStayOnceManyNewKeysRankBelowThem() {
         client.repeat(2_000, "SET session:# " + VALUE + " EX 86400");
         limit(stored(), "volatile-ttl");
-        FakeNode.await("an eviction", () -> client.info("evicted_keys") > 0);
+        Await.eagerly("an eviction", () -> client.info("evicted_keys") > 0);
         client.repeat(8_000, "SET page:# v EX 600");
         long kept = client.present(2_000, "session:#");
         assertTrue(kept > 1_900, kept + " sessions");
@@ -147,7 +148,7 @@ class MaxmemoryTest {
             client.repeat(10, command + " described:#");
 
         limit(36_000, policy);
-        FakeNode.await("evictions", () -> stored() < 36_000);
+        Await.eagerly("evictions", () -> stored() < 36_000);
 
         assertEquals(0, client.present(10, "described:#"));
         for (var kind : List.of("read", "touched", "scripted"))
@@ -164,7 +165,7 @@ class MaxmemoryTest {
         client.repeat(10, "SET new:# " + VALUE);
 
         limit(15_000, "allkeys-lfu");
-        FakeNode.await("evictions", () -> stored() < 15_000);
+        Await.eagerly("evictions", () -> stored() < 15_000);
 
         assertEquals(10, client.present(10, "new:#"));
     }
@@ -187,10 +188,10 @@ class MaxmemoryTest {
         limit(110_000, "allkeys-lru");
         client.say("SELECT 1");
         client.repeat(50, "SET other:# " + VALUE);
-        FakeNode.await("evictions", () -> stored() < 110_000);
+        Await.eagerly("evictions", () -> stored() < 110_000);
         client.send(List.of("SWAPDB 0 1", "SELECT 0"));
         client.repeat(70, "SET kept:# " + VALUE);
-        FakeNode.await("evictions", () -> stored() < 110_000);
+        Await.eagerly("evictions", () -> stored() < 110_000);
         assertEquals(70, client.present(70, "kept:#"));
     }
 

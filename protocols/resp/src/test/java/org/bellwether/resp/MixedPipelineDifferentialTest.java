@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -89,7 +89,7 @@ class MixedPipelineDifferentialTest {
                     each.sayAll("PSUBSCRIBE *; SUBSCRIBE count");
                 for (var origin : ports.cluster.nodes()) {
                     var ours = ports.connect(origin);
-                    await("both subscribers", () -> new CacheClient(ours).say("PUBSUB NUMSUB count")
+                    Await.eagerly("both subscribers", () -> new CacheClient(ours).say("PUBSUB NUMSUB count")
                             .equals("[count, 2]"));
                     for (int i = 0; i < SEEDS / 2; i++) {
                         MixedPipeline.assertSameReplies(++seed, ours, theirs);

@@ -10,6 +10,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Revision;
 import org.bellwether.resp.config.RespConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -119,7 +120,7 @@ class PipelineTest {
                 return true;
             });
             client.lines("KEYS *; GET a; SET b 1; GET b");
-            FakeNode.await("a held request", () -> node.held() > 0);
+            Await.eagerly("a held request", () -> node.held() > 0);
             // There is a leader when the second request starts, ...
             node.store(it -> {
                 it.letGo();
@@ -128,7 +129,7 @@ class PipelineTest {
                 return true;
             });
             assertEquals("-CLUSTERDOWN none was found; nothing happened", client.read());
-            FakeNode.await("a held request", () -> node.held() > 0);
+            Await.eagerly("a held request", () -> node.held() > 0);
             // ... and none when the third one does.
             node.store(it -> {
                 it.leaderServes = false;

@@ -45,6 +45,7 @@ import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.connection.RespNode;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.MemoryNetwork;
 
 /// A node with a real log on a real disk, and a port for Redis clients. It is the leader of a cluster of one node.
@@ -109,13 +110,13 @@ public final class RealNode implements AutoCloseable {
         started.get(FakeNode.HANG.toSeconds(), TimeUnit.SECONDS);
         address = server.bind(new Address("127.0.0.1", 0), loops.openSockets(socketLoops));
         var store = new StoreFutures(node.store(), loop, Runnable::run);
-        FakeNode.await("a leader that is ready", () -> {
+        Await.eagerly("a leader that is ready", () -> {
             var view = store.node().join();
             return view.leads() && view.notReady() == null;
         });
         if (REDELIVERS_ALL) {
             var edit = new SettingsEdit(Map.of(Setting.REDELIVER_ALL, "yes"));
-            FakeNode.await("redelivery",
+            Await.eagerly("redelivery",
                     () -> store.write(edit, FakeNode.HANG).join() instanceof Outcome.Applied);
         }
     }

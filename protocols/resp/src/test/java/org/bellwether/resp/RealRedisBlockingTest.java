@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +81,7 @@ class RealRedisBlockingTest extends BlockingContract {
                     blocked.remove(waiter);
                     idle.add(waiter);
                 }
-                FakeNode.await("the same clients", () -> blockedClients(ours) == blocked.size());
+                Await.eagerly("the same clients", () -> blockedClients(ours) == blocked.size());
             }
             idle.addAll(blocked);
             for (var waiter : idle)

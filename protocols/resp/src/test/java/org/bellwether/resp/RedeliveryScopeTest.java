@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +19,7 @@ import org.bellwether.machine.call.PopRelease;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.queues.QueueReport;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,7 +90,7 @@ class RedeliveryScopeTest {
     }
 
     private void awaitDecisions() {
-        await("no kept pop", () -> admin.say("EXISTS none").equals("0")
+        Await.eagerly("no kept pop", () -> admin.say("EXISTS none").equals("0")
                 && admin.info("redelivery_kept_pops") == 0);
     }
 
@@ -101,7 +101,7 @@ class RedeliveryScopeTest {
 
     private void awaitEvent(String text) {
         for (var node : ports.cluster.nodes())
-            await(text,
+            Await.eagerly(text,
                     () -> node.events(ClusterEvent.Kind.NODE_TROUBLED).toString().contains(text));
     }
 

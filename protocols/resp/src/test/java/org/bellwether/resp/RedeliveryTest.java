@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class RedeliveryTest {
     void start(@TempDir Path dir) throws Exception {
         node = new RealNode(dir);
         admin = node.connect();
-        FakeNode.await("the rules", () -> "+OK".equals(ask("CONFIG SET redeliver-prefixes q")));
+        Await.eagerly("the rules", () -> "+OK".equals(ask("CONFIG SET redeliver-prefixes q")));
     }
 
     @AfterEach
@@ -43,7 +44,7 @@ class RedeliveryTest {
     private void awaitPops(int kept, int confirmed, int returned) {
         var lines = List.of("redelivery_kept_pops:" + kept,
                 "redelivery_confirmed_pops:" + confirmed, "redelivery_returned_pops:" + returned);
-        FakeNode.await(lines.toString(),
+        Await.eagerly(lines.toString(),
                 () -> ask("INFO stats").lines().toList().containsAll(lines));
     }
 
@@ -81,7 +82,7 @@ class RedeliveryTest {
             var id = killed.say("CLIENT ID");
             for (var celery : List.of(leaving, killed))
                 celery.send("BRPOP", "mail", "mail\u0006\u00163", "0");
-            FakeNode.await("two waits", () -> ask("INFO clients").contains("blocked_clients:2"));
+            Await.eagerly("two waits", () -> ask("INFO clients").contains("blocked_clients:2"));
             leaving.endOutput().assertEnded();
             assertEquals("1", ask("CLIENT KILL ID " + id));
         }
@@ -90,7 +91,7 @@ class RedeliveryTest {
             worker.say("EXISTS unacked_index");
             assertEquals("job", worker.say("RPOP q"));
         }
-        FakeNode.await("a decision",
+        Await.eagerly("a decision",
                 () -> ask("INFO stats").matches("(?s).*_(confirmed|returned)_pops:1.*"));
         assertEquals("0", ask("LLEN q"));
     }
@@ -143,7 +144,7 @@ class RedeliveryTest {
         ask("RPUSH other a");
         ask("SET q:string a");
         ask("CONFIG SET maxmemory 1000 maxmemory-policy allkeys-lrm");
-        FakeNode.await("evictions", () -> ask("EXISTS other q:string").equals("0"));
+        Await.eagerly("evictions", () -> ask("EXISTS other q:string").equals("0"));
         assertEquals("1", ask("LLEN q"));
     }
 }

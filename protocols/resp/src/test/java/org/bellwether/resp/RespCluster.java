@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -26,6 +25,7 @@ import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.connection.RespNode;
+import org.bellwether.testing.Await;
 
 /// Three real nodes on one event loop, each with a port for Redis clients.
 final class RespCluster implements AutoCloseable {
@@ -47,7 +47,7 @@ final class RespCluster implements AutoCloseable {
                 _ -> new ThreadLoop(loops.next()));
         cluster.awaitReady();
         for (var node : cluster.nodes())
-            await("the rules", () -> node.metadata().version() == rules);
+            Await.eagerly("the rules", () -> node.metadata().version() == rules);
         openPorts(cluster.nodes());
     }
 

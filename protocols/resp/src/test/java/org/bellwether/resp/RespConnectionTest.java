@@ -24,6 +24,7 @@ import org.bellwether.frontend.loop.EventLoops.Kind;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -93,7 +94,7 @@ class RespConnectionTest {
                     throw new AssertionError(broken);
                 }
             });
-            FakeNode.await("some", () -> node.held() >= 1);
+            Await.eagerly("some", () -> node.held() >= 1);
             node.store(it -> {
                 assertTrue(it.heldCount() < 100, "given to the store: " + it.heldCount());
                 return true;
@@ -147,7 +148,7 @@ class RespConnectionTest {
                 var other = node.connect()) {
             client.send("SET", "k", "v".repeat(1_000_000)).read();
             client.raw(RespClient.request("GET", "k").repeat(1_000));
-            FakeNode.await("the connection to be closed", () -> {
+            Await.eagerly("the connection to be closed", () -> {
                 try {
                     return ((String) other.say("CLIENT LIST")).split("\n", -1).length == 2;
                 } catch (IOException broken) {
@@ -347,7 +348,7 @@ class RespConnectionTest {
             var value = "v".repeat(1 << 20);
             client.send("SET", "k", value).read();
             client.raw(RespClient.request("GET", "k").repeat(6));
-            FakeNode.await("the first replies", () -> node.unsentBytes(client.port()) > 1 << 20);
+            Await.eagerly("the first replies", () -> node.unsentBytes(client.port()) > 1 << 20);
             node.hold();
             client.raw(RespClient.request("GET", "k").repeat(6));
             node.awaitHeld(6);
@@ -404,7 +405,7 @@ class RespConnectionTest {
                 node.awaitHeld(1);
             }
             node.letGo();
-            FakeNode.await("the end to be noticed", () -> {
+            Await.eagerly("the end to be noticed", () -> {
                 try {
                     return ((String) other.say("CLIENT LIST")).split("\n", -1).length == 2;
                 } catch (IOException broken) {

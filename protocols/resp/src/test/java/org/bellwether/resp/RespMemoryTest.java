@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import org.bellwether.api.Limits;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -123,7 +124,7 @@ class RespMemoryTest {
             node.awaitHeld(1);
             node.store(it -> it.holds = false);
             client.raw(RespClient.request("GET", "k").repeat(100));
-            FakeNode.await("some to be asked", () -> asked(node) > 3);
+            Await.eagerly("some to be asked", () -> asked(node) > 3);
             // More requests do not start above the limit.
             client.raw(RespClient.request("GET", "k").repeat(20));
             assertTrue(asked(node) <= 2 + FakeNode.BOUNDS.unsentBytesMax() / (1 << 20) + 1);
@@ -168,7 +169,7 @@ class RespMemoryTest {
             node.awaitHeld(1);
             node.store(it -> it.holds = false);
             client.raw(RespClient.request("GET", "k").repeat(40));
-            FakeNode.await("all to be asked", () -> asked(node) == 42);
+            Await.eagerly("all to be asked", () -> asked(node) == 42);
             assertEquals(4, (int) node.store(it -> it.found));
             node.letGo();
             // This client was served last.
@@ -217,7 +218,7 @@ class RespMemoryTest {
             for (int i = 0; i < 20; i++)
                 clients.add(node.connect().send("SET", "k", large).line("PING"));
             clients.getLast().line("SET own last").line("GET own");
-            FakeNode.await("all but one client to be stopped",
+            Await.eagerly("all but one client to be stopped",
                     () -> clients.stream().filter(each -> isStopped(node, each)).count() == 19);
             assertEquals(1, node.held());
             small.line("SET other w");
@@ -250,7 +251,7 @@ class RespMemoryTest {
                     }
                 }));
             }
-            FakeNode.await("all clients to be stopped", () -> node.stoppedConnections() == 99);
+            Await.eagerly("all clients to be stopped", () -> node.stoppedConnections() == 99);
             assertTrue(node.heldBytes() < most, node.heldBytes() + " bytes");
             node.letGo();
             for (var sender : senders)
@@ -333,10 +334,10 @@ class RespMemoryTest {
             try (var gone = node.connect()) {
                 port = gone.port();
                 gone.send("SET", "second", large).line("PING");
-                FakeNode.await("the second client to be stopped", () -> isStopped(node, gone));
+                Await.eagerly("the second client to be stopped", () -> isStopped(node, gone));
                 gone.reset();
             }
-            FakeNode.await("the end of its connection", () -> !node.isConnected(port));
+            Await.eagerly("the end of its connection", () -> !node.isConnected(port));
             node.letGo();
             assertEquals("+OK", first.read());
             assertEquals(0L, first.say("EXISTS second"));
@@ -359,7 +360,7 @@ class RespMemoryTest {
             } catch (IOException gone) {
                 // The connection can close while the client still sends.
             }
-            FakeNode.await("the disconnect", () -> {
+            Await.eagerly("the disconnect", () -> {
                 try (var other = node.connect()) {
                     return ((String) other.say("INFO stats")).contains("evicted_clients:1\r\n");
                 } catch (Exception broken) {
@@ -422,7 +423,7 @@ class RespMemoryTest {
                     clients.add(client);
                     client.line("WAIT 9 0");
                 }
-                FakeNode.await("all to wait", () -> {
+                Await.eagerly("all to wait", () -> {
                     try (var other = node.connect()) {
                         return ((String) other.say("INFO clients"))
                                 .contains("blocked_clients:50\r\n");
@@ -432,7 +433,7 @@ class RespMemoryTest {
                 });
                 int before = node.store(it -> it.clusterLooks);
                 long start = System.nanoTime();
-                FakeNode.await("some looks", () -> {
+                Await.eagerly("some looks", () -> {
                     try {
                         return node.store(it -> it.clusterLooks) >= before + 20;
                     } catch (Exception broken) {

@@ -19,6 +19,7 @@ import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.config.RespConfig.Waiver;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -133,18 +134,18 @@ class RespTlsTest {
         try (var client = logIn(socket())) {
             assertEquals("+OK", client.send("SET", "k", VALUE).read());
             client.raw("GET k\r\nPING\r\n".repeat(count));
-            FakeNode.await("the socket to fill", () -> node.isClogged(client.port()));
+            Await.eagerly("the socket to fill", () -> node.isClogged(client.port()));
             long unsent = node.unsentBytes(client.port());
             long held = node.heldBytes();
             assertTrue(unsent <= 4L * UNSENT_BYTES_MAX, unsent + " bytes unsent");
             assertTrue(held <= 6L * UNSENT_BYTES_MAX, held + " bytes held");
-            FakeNode.await("unsent replies to be counted",
+            Await.eagerly("unsent replies to be counted",
                     () -> heldBytes() > UNSENT_BYTES_MAX / 2);
             for (int i = 0; i < count; i++) {
                 assertEquals(VALUE, client.read());
                 assertEquals("+PONG", client.read());
             }
-            FakeNode.await("the memory to be free", () -> heldBytes() < 100_000);
+            Await.eagerly("the memory to be free", () -> heldBytes() < 100_000);
         }
     }
 
@@ -197,7 +198,7 @@ class RespTlsTest {
     void connectionEndsAfterTheClientHasEndedTls() throws Exception {
         try (var client = logIn(socket()); var other = logIn(socket())) {
             client.line("SET k v").endOutput();
-            FakeNode.await("the end", () -> !node.isConnected(client.port()));
+            Await.eagerly("the end", () -> !node.isConnected(client.port()));
             assertEquals("v", other.say("GET k"));
         }
     }
@@ -219,7 +220,7 @@ class RespTlsTest {
             // The header of a handshake record, without its content.
             slow.raw("\u0016\u0003\u0001\u0001\u0000");
             silent.assertEnded();
-            FakeNode.await("the end", () -> !node.isConnected(slow.port()));
+            Await.eagerly("the end", () -> !node.isConnected(slow.port()));
         }
     }
 
@@ -233,7 +234,7 @@ class RespTlsTest {
             garbled.raw("\u0016\u0003\u0001\u0000\u0004abcd");
             assertThrows(IOException.class, garbled::read);
             assertThrows(IOException.class, () -> distrustful.say("PING"));
-            FakeNode.await("the end",
+            Await.eagerly("the end",
                     () -> !node.isConnected(garbled.port()) && !node.isConnected(port));
         } finally {
             System.setErr(before);

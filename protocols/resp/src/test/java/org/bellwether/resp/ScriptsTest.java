@@ -23,6 +23,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.resp.config.RespConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -365,7 +366,7 @@ class ScriptsTest extends FakeNodeFixture {
             leaving.line("SET k 1").send("EVAL", CALL, "0", "publish", "news", "late");
             node.awaitHeld(2);
             leaving.reset();
-            FakeNode.await("the end of the connection", () -> !node.isConnected(port));
+            Await.eagerly("the end of the connection", () -> !node.isConnected(port));
             client.say("PUBLISH news early");
             node.letGo();
             assertEquals(List.of("message", "news", "early"), subscriber.read());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.resp.config.RespConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class SentinelEventsTest {
     @Test
     void newLeaderIsPublishedUnderAllRequestedNames() throws Exception {
         speaker.say("SENTINEL get-master-addr-by-name cache");
-        FakeNode.await("the leader seen", () -> seen());
+        Await.eagerly("the leader seen", () -> seen());
         listener.say("SUBSCRIBE +switch-master");
         var before = (List<?>) speaker.say("SENTINEL get-master-addr-by-name mymaster");
         node.store(store -> store.leads = false);
@@ -145,7 +146,7 @@ class SentinelEventsTest {
             store.toldAgo = Duration.ofSeconds(5);
             return store.clusterLooks;
         });
-        FakeNode.await("others to be looked at",
+        Await.eagerly("others to be looked at",
                 () -> clusterLooks() > looks + 2);
         node.store(store -> {
             store.silent.clear();
@@ -172,7 +173,7 @@ class SentinelEventsTest {
     void leaderCheckContinuesAfterAnError() throws Exception {
         listener.say("SUBSCRIBE +switch-master");
         node.store(store -> store.broken = true);
-        FakeNode.await("a failed check", () -> {
+        Await.eagerly("a failed check", () -> {
             try {
                 return node.store(store -> store.brokenLooks) > 0;
             } catch (Exception broken) {

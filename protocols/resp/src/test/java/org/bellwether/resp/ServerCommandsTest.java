@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.bellwether.resp.commands.AllCommands;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -86,7 +87,7 @@ class ServerCommandsTest extends CommandFixture {
             listener.say("SUBSCRIBE c");
             other.say("SET a 1");
             other.line("WAIT 5 0");
-            FakeNode.await("it to be seen", () -> {
+            Await.eagerly("it to be seen", () -> {
                 try {
                     return text("INFO clients").contains("\r\nblocked_clients:1\r\n");
                 } catch (Exception broken) {

@@ -3,6 +3,7 @@ package org.bellwether.resp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,7 +17,7 @@ class SettingsDuringUpgradeTest {
 
             node.store(store -> store.claimsVersion5 = true);
 
-            FakeNode.await("a write of the settings", () -> wasStored(node));
+            Await.eagerly("a write of the settings", () -> wasStored(node));
         }
     }
 

@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import static org.bellwether.node.LocalCluster.await;
 import static org.bellwether.resp.RespCluster.assertHears;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +26,7 @@ import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -132,14 +132,14 @@ class SeveralNodesTest {
         var stall = leader.holdDisk();
         try {
             client.say("SET k v");
-            await("a new leader", () -> !leader.view().leads() && leader.view().leaderServes());
+            Await.eagerly("a new leader", () -> !leader.view().leads() && leader.view().leaderServes());
             assertEquals("v", client.say("GET k"));
             var worker = connect(leader).line("BRPOP jobs:none 0");
 
             var value = "v".repeat(60_000);
             for (int i = 0; i <= Limits.DEFAULT.windowBytesMax() / value.length(); i++)
                 other.say("SET k" + i + " " + value);
-            await("an unready node", () -> leader.view().notReady() != null);
+            Await.eagerly("an unready node", () -> leader.view().notReady() != null);
             assertEquals("the node's disk does not answer", leader.view().notReady());
             var read = leader.store.read(new Read.Get(Bytes.utf8("k")), Consistency.LINEARIZABLE,
                     Duration.ofMillis(100));
@@ -201,7 +201,7 @@ class SeveralNodesTest {
 
         replicas.getFirst().stop();
         cluster.start(replicas.getFirst().self);
-        await("a lasting quorum", () -> !CompletableFuture
+        Await.eagerly("a lasting quorum", () -> !CompletableFuture
                 .supplyAsync(leader.node.redelivery().stops()::endsQuorum, ports.loop()).join());
     }
 
@@ -229,7 +229,7 @@ class SeveralNodesTest {
     private void beginToEndQuorum() throws Exception {
         for (var node : cluster.nodes())
             if (!node.equals(replica)) prepareToStop(node, Duration.ZERO);
-        await("an ending quorum", () -> CompletableFuture
+        Await.eagerly("an ending quorum", () -> CompletableFuture
                 .supplyAsync(replica.node.redelivery().stops()::endsQuorum, ports.loop()).join());
     }
 
@@ -276,7 +276,7 @@ class SeveralNodesTest {
             replica.stop();
             replica = cluster.start(replica.self);
             ports.openPort(replica);
-            await("a message of the leader", () -> replica.view().leader() != null);
+            Await.eagerly("a message of the leader", () -> replica.view().leader() != null);
             var subscriber = ports.subscribe(replica, "news");
             client.say("PUBLISH news new");
             assertHears(subscriber, "new");
@@ -286,7 +286,7 @@ class SeveralNodesTest {
     @Test
     void aSlowLeaderKeepsItsNewSubscribers() throws IOException {
         leader.transport.dropsReceived = PeerMessage.Consensus.class::isInstance;
-        await("a delay",
+        Await.eagerly("a delay",
                 () -> Objects.requireNonNull(leader.view().staleness()).toMillis() > 1_200);
         var subscriber = ports.subscribe(leader, "news");
         client.send("EVAL", PUBLISH_IN_LOG, "0");

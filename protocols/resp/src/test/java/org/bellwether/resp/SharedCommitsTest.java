@@ -1,6 +1,5 @@
 package org.bellwether.resp;
 
-import static org.bellwether.node.LocalCluster.await;
 import static org.bellwether.resp.RespCluster.assertHears;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,6 +26,7 @@ import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.raft.Message;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,7 +125,7 @@ class SharedCommitsTest {
     }
 
     private void awaitReply(String request, String part) {
-        await(part, () -> new CacheClient(admin).say(request).contains(part));
+        Await.eagerly(part, () -> new CacheClient(admin).say(request).contains(part));
     }
 
     @Test
@@ -153,7 +153,7 @@ class SharedCommitsTest {
                 pops.addAndGet(50);
                 return entriesOf(client, repeat(50, "BRPOP urgent jobs 0")).count();
             }));
-            await("confirmations", () -> worker.info("redelivery_confirmed_pops") == pops.get());
+            Await.eagerly("confirmations", () -> worker.info("redelivery_confirmed_pops") == pops.get());
         }
     }
 
@@ -178,13 +178,13 @@ class SharedCommitsTest {
             client.lines("SET n 0; RPUSH jobs a; " + repeat(3, "BLPOP jobs 0; INCR n")
                     + "SET n 0 BAD; BLPOP jobs 0.01; XREAD BLOCK 1 STREAMS s $; PING; GET n");
             assertEquals(List.of("+OK", 1L, List.of("jobs", "a"), 1L), client.read(4));
-            await("a blocked client", () -> stats.info("blocked_clients") == 1);
+            Await.eagerly("a blocked client", () -> stats.info("blocked_clients") == 1);
             assertEquals(List.of("1", 2L), admin.sayAll("GET n; RPUSH jobs b c"));
             assertEquals(List.of(List.of("jobs", "b"), 2L, List.of("jobs", "c"), 3L,
                     "-ERR syntax error", "null array", "null array", "+PONG", "3"), client.read(9));
         }
         for (var node : ports.leaderAndReplica()) {
-            await("no open pop", () -> !CompletableFuture
+            Await.eagerly("no open pop", () -> !CompletableFuture
                     .supplyAsync(node.node.redelivery()::hasUnconfirmed, ports.loop()).join());
         }
         assertEquals(0L, admin.say("LLEN jobs"));
@@ -274,7 +274,7 @@ class SharedCommitsTest {
             admin.say("SET k " + BIG);
             client.line("KEYS k");
             var operator = new CacheClient(ports.connect(replica));
-            await("the scan", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=keys"));
+            Await.eagerly("the scan", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=keys"));
         }
         replica.transport.dropsReceived = _ -> false;
         assertEquals(List.of("k"), client.read());
@@ -302,7 +302,7 @@ class SharedCommitsTest {
             clients.add(ports.connect(replica));
         for (var client : clients)
             client.lines(transaction);
-        await("all transactions", () -> forwarded.get() >= clients.size());
+        Await.eagerly("all transactions", () -> forwarded.get() >= clients.size());
         holdCommits(false);
         for (var client : clients)
             assertInstanceOf(List.class, client.read(4).getLast());
@@ -470,7 +470,7 @@ class SharedCommitsTest {
         var id = slow.say("CLIENT ID");
         slow.lines("GET large; ".repeat(60) + "MULTI; EXISTS late; EXEC; SET late 1");
         var operator = new CacheClient(admin);
-        await("the last request", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=set"));
+        Await.eagerly("the last request", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=set"));
 
         assertEquals("+OK", admin.say("CLIENT PAUSE 600000 WRITE"));
         for (int i = 0; i < 60; i++)
@@ -495,18 +495,18 @@ class SharedCommitsTest {
         }
         for (var node : ports.leaderAndReplica()) {
             var stats = new CacheClient(ports.connect(node));
-            await("two confirmations", () -> stats.info("redelivery_confirmed_pops") == 2);
+            Await.eagerly("two confirmations", () -> stats.info("redelivery_confirmed_pops") == 2);
         }
         admin.say("RPUSH jobs c d");
         for (var node : ports.leaderAndReplica()) {
             var stats = new CacheClient(ports.connect(node));
-            await("no kept pop", () -> stats.info("redelivery_kept_pops") == 0);
+            Await.eagerly("no kept pop", () -> stats.info("redelivery_kept_pops") == 0);
             var killed = ports.connect(node);
             var id = killed.say("CLIENT ID");
             sendWithoutCommit(killed, pipeline);
             assertEquals("1", stats.say("CLIENT KILL ID " + id));
             holdCommits(false);
-            await("a returned job", () -> stats.info("redelivery_returned_pops") > 0);
+            Await.eagerly("a returned job", () -> stats.info("redelivery_returned_pops") > 0);
             awaitReply("SORT_RO jobs ALPHA", "[c, d]");
         }
     }
@@ -516,7 +516,7 @@ class SharedCommitsTest {
         holdCommits(true);
         long before = lastIndex();
         client.lines(pipeline);
-        await("an entry", () -> lastIndex() > before);
+        Await.eagerly("an entry", () -> lastIndex() > before);
     }
 
     /// The write either waits behind the first, or comes back from a sequence that stops at the
@@ -533,7 +533,7 @@ class SharedCommitsTest {
             sendWithoutCommit(client, "INCR n; PUBLISH news kept; " + (isInSequence ? rest : ""));
             if (!isInSequence) client.lines(rest);
             var operator = new CacheClient(ports.connect(node));
-            await("the last request",
+            Await.eagerly("the last request",
                     () -> operator.say("CLIENT LIST ID " + id).contains("cmd=echo"));
             assertEquals("1", operator.say("CLIENT KILL ID " + id));
             holdCommits(false);

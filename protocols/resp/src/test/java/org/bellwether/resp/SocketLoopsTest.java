@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.storage.MemoryStorage;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +46,7 @@ class SocketLoopsTest {
             }
             assertEquals("+OK", first.say("QUIT"));
             first.assertEnded();
-            FakeNode.await("the end of its connection", () -> !node.isConnected(first.port()));
+            Await.eagerly("the end of its connection", () -> !node.isConnected(first.port()));
         }
     }
 
@@ -74,7 +75,7 @@ class SocketLoopsTest {
                 client.say(request);
             assertEquals("v", client.say("GET k"));
             assertEquals("null", client.say("GET absent"));
-            FakeNode.await("both replies", () -> node.batchedBytes() == 12);
+            Await.eagerly("both replies", () -> node.batchedBytes() == 12);
             assertTrue(client.say("INFO commandstats").toString().contains("get:calls=2,"));
 
             client.say("SELECT 0");

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -250,7 +251,7 @@ class TrackingTest {
             assertEquals("1", a.read());
             assertEquals(stale(List.of("k")), a.read());
             node.store(store -> store.hasLeader = true);
-            FakeNode.await("reads that may be kept", () -> {
+            Await.eagerly("reads that may be kept", () -> {
                 try {
                     a.line("GET k");
                     assertEquals("1", a.read());
@@ -289,7 +290,7 @@ class TrackingTest {
             assertEquals(List.of("message", "__redis__:invalidate", "null"), listener.read());
             assertTrue(String.valueOf(a.say("CLIENT INFO")).contains("flags=t "));
             listener.close();
-            FakeNode.await("the end of the listener", () -> {
+            Await.eagerly("the end of the listener", () -> {
                 try {
                     a.say("GET k");
                     b.say("INCR k");
@@ -364,7 +365,7 @@ class TrackingTest {
                 assertTrue(info.contains("tracking_total_keys:100"), info);
                 assertTrue(info.contains("tracking_total_prefixes:2"), info);
             }
-            FakeNode.await("the end of both", () -> {
+            Await.eagerly("the end of both", () -> {
                 try {
                     return String.valueOf(b.say("INFO")).contains("tracking_clients:0");
                 } catch (IOException broken) {
@@ -389,7 +390,7 @@ class TrackingTest {
             for (int i = 0; i < 1_000; i++)
                 words.addAll(List.of("key" + i, ""));
             assertEquals("+OK", b.send(words.toArray(String[]::new)).read());
-            FakeNode.await("the keys to be counted", () -> {
+            Await.eagerly("the keys to be counted", () -> {
                 try {
                     return node.heldBytes() - before >= 64_000;
                 } catch (Exception broken) {

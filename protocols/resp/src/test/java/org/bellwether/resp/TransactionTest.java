@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -92,7 +93,7 @@ class TransactionTest extends FakeNodeFixture {
             client.raw("MULTI\r\nINCR n\r\nSUBSCRIBE ch\r\nPUBLISH ch m\r\nEXEC\r\n");
             node.awaitHeld(1);
             client.reset();
-            FakeNode.await("the end of the client", () -> isAlone(other));
+            Await.eagerly("the end of the client", () -> isAlone(other));
             node.letGo();
             assertEquals(List.of(HEARD), listener.read());
             assertEquals("1", other.say("GET n"));

@@ -1,7 +1,6 @@
 package org.bellwether.legacy;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.bellwether.node.ScriptExecutionTest.KEY;
 import static org.bellwether.node.ScriptExecutionTest.numberIn;
 import static org.bellwether.node.ScriptExecutionTest.read;
@@ -31,6 +30,7 @@ import org.bellwether.node.LocalCluster;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +49,7 @@ class OldClusterTest {
                 MaintenanceConfig.DEFAULT, 2)) {
             cluster.awaitReady();
             var only = cluster.leader();
-            await("version 2", () -> only.metadata().version() == 2);
+            Await.eagerly("version 2", () -> only.metadata().version() == 2);
             var refused = assertInstanceOf(Outcome.Refused.class,
                     only.store.write(new Command.SetLeaseReads(true), TIMEOUT).join());
             assertTrue(assertInstanceOf(Refusal.Conflict.class, refused.why()).toString()

@@ -18,6 +18,7 @@ import org.bellwether.api.KeyChange;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +61,7 @@ class BroadcastTest {
                     .findFirst().orElseThrow();
             assertInstanceOf(Outcome.Applied.class,
                     old.store.write(new Command.Transfer(next.self.id()), TIMEOUT).join());
-            LocalCluster.await("the node to know the new leader", () -> behind.view().leaderServes()
+            Await.eagerly("the node to know the new leader", () -> behind.view().leaderServes()
                     && next.self.id().equals(behind.knownLeader()));
             assertTrue(behind.view().appliedIndex() < next.view().appliedIndex());
             held.countDown();
@@ -68,7 +69,7 @@ class BroadcastTest {
     }
 
     private static void awaitServingLeader(LocalCluster cluster) {
-        LocalCluster.await("all nodes to know a leader that serves", () -> cluster.nodes().stream()
+        Await.eagerly("all nodes to know a leader that serves", () -> cluster.nodes().stream()
                 .allMatch(each -> each.view().leader() != null && each.view().leaderServes()));
     }
 
@@ -78,7 +79,7 @@ class BroadcastTest {
             cluster.awaitReady();
             var leader = cluster.leader().self;
             for (var node : cluster.nodes()) {
-                LocalCluster.await("the status of all nodes at " + node.self.name(), () -> {
+                Await.eagerly("the status of all nodes at " + node.self.name(), () -> {
                     var view = node.store.cluster().join();
                     return leader.id().equals(view.leader()) && view.members().size() == 3
                             && view.members().stream().allMatch(
@@ -136,7 +137,7 @@ class BroadcastTest {
                     () -> to.node.store().listen((_, message) -> received.add(message.length())));
             from.loop.execute(() -> sizes
                     .forEach(size -> from.node.store().publish(KEY, Bytes.wrap(new byte[size]))));
-            LocalCluster.await("all messages", () -> received.size() == sizes.size());
+            Await.eagerly("all messages", () -> received.size() == sizes.size());
             assertEquals(sizes, received);
         }
     }
@@ -159,7 +160,7 @@ class BroadcastTest {
                 }
             }
             for (var own : received.values()) {
-                LocalCluster.await("all messages", () -> own.size() == 300);
+                Await.eagerly("all messages", () -> own.size() == 300);
                 for (var node : cluster.nodes()) {
                     var sent = own.stream().filter(it -> it.startsWith("k " + node.self.name()))
                             .toList();

@@ -17,6 +17,7 @@ import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.state.CommittedLog;
 import org.bellwether.raft.Entry;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,16 +55,16 @@ class CommittedLogTest {
             long held = ask(node, CommittedLog::lastIndex);
             put(node, 3);
             node.loop.execute(() -> node.node.store().committedLog().holdAfter(held));
-            LocalCluster.await("the compaction of entries that are not held", () -> !has(node, 1));
+            Await.eagerly("the compaction of entries that are not held", () -> !has(node, 1));
             assertTrue(has(node, held + 1));
 
             put(node, 5);
             long recent = ask(node, CommittedLog::lastIndex) - 16;
-            LocalCluster.await("the compaction beyond the bound", () -> !has(node, held + 1));
+            Await.eagerly("the compaction beyond the bound", () -> !has(node, held + 1));
             assertTrue(has(node, recent));
 
             node.loop.execute(() -> node.node.store().committedLog().holdAfter(Long.MAX_VALUE));
-            LocalCluster.await("the compaction of the rest", () -> !has(node, recent));
+            Await.eagerly("the compaction of the rest", () -> !has(node, recent));
         }
     }
 }

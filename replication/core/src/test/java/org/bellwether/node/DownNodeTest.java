@@ -11,6 +11,7 @@ import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Command;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,13 +31,13 @@ class DownNodeTest {
             replica.stop();
             leader.store.write(new Command.Put(Bytes.utf8("k"), Bytes.utf8("v")),
                     Duration.ofSeconds(60)).join().orThrow();
-            LocalCluster.await("the report",
+            Await.eagerly("the report",
                     () -> texts(leader, Kind.NODE_TROUBLED, name).contains(name + " is down"));
             assertEquals(List.of(), leader.store.cluster().join().warnings().stream()
                     .filter(warning -> warning.startsWith(name)).toList());
 
             cluster.start(replica.self);
-            LocalCluster.await("the return",
+            Await.eagerly("the return",
                     () -> texts(leader, Kind.NODE_WELL, name).contains(name + " is up again"));
             assertEquals(List.of(name + " is down"), texts(leader, Kind.NODE_TROUBLED, name));
         }

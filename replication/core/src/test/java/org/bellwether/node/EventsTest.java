@@ -33,6 +33,7 @@ import org.bellwether.node.membership.CaughtUpTimes;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.NodeStatus;
 import org.bellwether.transport.PeerMessage.StatusBroadcast;
@@ -138,7 +139,7 @@ class EventsTest {
             first.stop();
             var again = cluster.start(first.self);
             cluster.leader();
-            LocalCluster.await("the events of the replayed log",
+            Await.eagerly("the events of the replayed log",
                     () -> kinds(again).contains(Kind.NODE_REMOVED));
             for (var event : events(again, 0)) {
                 assertEquals(event.kind() != Kind.LEADER_ELECTED, event.time() == null,
@@ -156,7 +157,7 @@ class EventsTest {
             cluster.join(first, "n2").stop();
             apply(first, new Command.SetVoters(1));
             var third = cluster.join(first, "n3");
-            LocalCluster.await("n3 to be ready", () -> third.view().notReady() == null);
+            Await.eagerly("n3 to be ready", () -> third.view().notReady() == null);
             assertTrue(kinds(third).contains(Kind.VOTERS_TARGET_CHANGED));
             for (var event : events(third, 0)) {
                 if (event.kind() != Kind.LEADER_ELECTED) assertNull(event.time(), event.toString());
@@ -226,12 +227,12 @@ class EventsTest {
             };
             former.loop.execute(
                     () -> former.node.transfer(next.self.id(), LocalCluster.TIMEOUT, _ -> {}));
-            LocalCluster.await("heartbeats of the new leader", () -> dropped.get() >= 5);
+            Await.eagerly("heartbeats of the new leader", () -> dropped.get() >= 5);
             assertEquals(List.of(), catchUpEvents(next, former));
 
             cluster.beforeStart = node -> node.transport.dropsReceived = message -> message instanceof PeerMessage.Consensus(Message.Append _);
             var empty = cluster.join(next, "n4");
-            LocalCluster.await("the report of an empty node",
+            Await.eagerly("the report of an empty node",
                     () -> !catchUpEvents(next, empty).isEmpty());
         }
     }
@@ -248,7 +249,7 @@ class EventsTest {
             var leader = cluster.leader();
             var silent = cluster.replica();
             for (var asked : cluster.nodes()) {
-                LocalCluster.await("the node to be caught up", () -> asked.store.cluster().join()
+                Await.eagerly("the node to be caught up", () -> asked.store.cluster().join()
                         .members().stream().filter(peer -> peer.member().equals(silent.self))
                         .allMatch(peer -> peer.sinceLevel() != null));
             }
@@ -256,7 +257,7 @@ class EventsTest {
             apply(leader, new Command.Put(Bytes.utf8("k"),
                     Bytes.utf8("v")));
             for (var asked : cluster.nodes()) {
-                LocalCluster.await("the silent node to be behind",
+                Await.eagerly("the silent node to be behind",
                         () -> asked.store.cluster().join()
                                 .members().stream()
                                 .filter(peer -> peer.member().equals(silent.self))
@@ -277,8 +278,8 @@ class EventsTest {
         try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT)) {
             cluster.awaitReady();
             var isolated = cluster.replica();
-            LocalCluster.await("all nodes to be caught up", () -> isolateIfCaughtUp(isolated));
-            LocalCluster.await("the isolated node to notice", () -> {
+            Await.eagerly("all nodes to be caught up", () -> isolateIfCaughtUp(isolated));
+            Await.eagerly("the isolated node to notice", () -> {
                 var view = isolated.store.cluster().join();
                 return view.members().stream().allMatch(peer -> peer.lag() == 0
                         && Objects.requireNonNull(peer.sinceLevel()).toMillis() > 300)
@@ -316,7 +317,7 @@ class EventsTest {
     }
 
     private static void await(RunningNode at, Kind kind) {
-        LocalCluster.await(kind + " at " + at.self.name(), () -> kinds(at).contains(kind));
+        Await.eagerly(kind + " at " + at.self.name(), () -> kinds(at).contains(kind));
     }
 
     private static List<Kind> kinds(RunningNode at) {

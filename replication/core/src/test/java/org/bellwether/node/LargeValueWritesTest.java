@@ -25,6 +25,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -91,7 +92,7 @@ class LargeValueWritesTest {
         assertEquals(Optional.of(VALUE), get(node));
         node.store.update(KEY, current -> SHORT).join();
         assertEquals(Optional.of(SHORT), get(node));
-        LocalCluster.await("two keys and the catalog", () -> node.metadata().keys() == 3);
+        Await.eagerly("two keys and the catalog", () -> node.metadata().keys() == 3);
     }
 
     @Test
@@ -101,7 +102,7 @@ class LargeValueWritesTest {
                 .join();
         assertInstanceOf(Refusal.ConditionFailed.class, ((Outcome.Refused) outcome).why());
         assertEquals(Optional.of(SHORT), get(node));
-        LocalCluster.await("one key and the catalog", () -> node.metadata().keys() == 2);
+        Await.eagerly("one key and the catalog", () -> node.metadata().keys() == 2);
     }
 
     @Test
@@ -199,7 +200,7 @@ class LargeValueWritesTest {
             replica.store.put(KEY, VALUE).join();
             long index = leader.lastIndex();
             var written = replica.store.write(new Command.Put(KEY, longest), TIMEOUT);
-            LocalCluster.await("some pieces", () -> leader.lastIndex() > index + 5);
+            Await.eagerly("some pieces", () -> leader.lastIndex() > index + 5);
             leader.stop();
             while (!written.isDone())
                 assertTrue(List.of(VALUE, longest).contains(get(replica).orElseThrow()));

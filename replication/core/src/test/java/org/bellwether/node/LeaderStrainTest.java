@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class LeaderStrainTest {
 
             leader.loop.execute(() -> leader.node.memory().newReservation().resize(32 << 20));
 
-            LocalCluster.await("another leader", () -> {
+            Await.eagerly("another leader", () -> {
                 var known = replica.knownLeader();
                 return known != null && !known.equals(leader.self.id());
             });

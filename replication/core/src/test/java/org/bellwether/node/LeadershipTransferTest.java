@@ -21,6 +21,7 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Message;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,7 +106,7 @@ class LeadershipTransferTest {
                                 : Optional.of(message);
             }
             var transfer = old.store.write(new Command.Transfer(next.self.id()), TIMEOUT);
-            LocalCluster.await("the old leader to learn of the election",
+            Await.eagerly("the old leader to learn of the election",
                     () -> next.self.id().equals(old.knownLeader()));
             assertFalse(transfer.isDone());
             for (var other : others)
@@ -135,9 +136,9 @@ class LeadershipTransferTest {
             var held = old.holdDisk();
             long before = old.lastIndex();
             var write = old.store.write(new Command.Put(KEY, Bytes.utf8("v")), TIMEOUT);
-            LocalCluster.await("the write to be appended", () -> old.lastIndex() > before);
+            Await.eagerly("the write to be appended", () -> old.lastIndex() > before);
             var transfer = old.store.write(new Command.Transfer(next.self.id()), TIMEOUT);
-            LocalCluster.await("the old leader to learn of the election",
+            Await.eagerly("the old leader to learn of the election",
                     () -> next.self.id().equals(old.knownLeader()));
             var answered = new CompletableFuture<Boolean>();
             old.loop.execute(() -> old.node.awaitWritesAnswered(Duration.ofMillis(20),
@@ -170,9 +171,9 @@ class LeadershipTransferTest {
             var held = old.holdDisk();
             long before = old.lastIndex();
             var write = replica.store.write(new Command.Put(KEY, Bytes.utf8("v")), TIMEOUT);
-            LocalCluster.await("the write to be appended", () -> old.lastIndex() > before);
+            Await.eagerly("the write to be appended", () -> old.lastIndex() > before);
             var transfer = old.store.write(new Command.Transfer(next.self.id()), TIMEOUT);
-            LocalCluster.await("the replica to learn of the election",
+            Await.eagerly("the replica to learn of the election",
                     () -> next.self.id().equals(replica.knownLeader()));
             var outcome = write.join();
             held.countDown();
@@ -210,7 +211,7 @@ class LeadershipTransferTest {
             var held = List.of(leader.holdDisk(), leaving.holdDisk());
             long last = leader.lastIndex();
             var write = leaving.store.write(new Command.Put(KEY, Bytes.utf8("v")), TIMEOUT);
-            LocalCluster.await("the write to be appended", () -> leader.lastIndex() > last);
+            Await.eagerly("the write to be appended", () -> leader.lastIndex() > last);
             var leave = leaving.store.write(new Command.Remove(leaving.self.id()), TIMEOUT);
             var late = leaving.store.write(new Command.Put(KEY, Bytes.utf8("late")), TIMEOUT);
             assertInstanceOf(Outcome.Overloaded.class, late.join());
@@ -231,7 +232,7 @@ class LeadershipTransferTest {
             var held = leader.holdDisk();
             long last = leader.lastIndex();
             var leave = leaving.store.write(new Command.Remove(leaving.self.id()), TIMEOUT);
-            LocalCluster.await("the removal to be appended", () -> leader.lastIndex() > last);
+            Await.eagerly("the removal to be appended", () -> leader.lastIndex() > last);
             var next = leader.store.write(new Command.SetLeaseReads(true), TIMEOUT);
             held.countDown();
             assertInstanceOf(Outcome.Applied.class, leave.join());

@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,6 +23,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +58,7 @@ class LeaseReadsTest {
     }
 
     private static void awaitLatestVersion(LocalCluster cluster) {
-        await("the latest version on every node", () -> cluster.nodes().stream()
+        Await.eagerly("the latest version on every node", () -> cluster.nodes().stream()
                 .allMatch(node -> node.metadata().version() == RulesVersion.NEWEST));
     }
 
@@ -73,11 +73,11 @@ class LeaseReadsTest {
                 assertInstanceOf(Outcome.Applied.class, read(node, TIMEOUT));
 
             setLeaseReads(cluster.replica(), true);
-            await("a lease", () -> answersAlone(leader));
+            Await.eagerly("a lease", () -> answersAlone(leader));
             for (var node : cluster.nodes()) {
                 if (node != leader) assertFalse(answersAlone(node));
                 assertInstanceOf(Outcome.Applied.class, read(node, TIMEOUT));
-                await("the setting on every node", () -> node.store.cluster().join().leaseReads());
+                Await.eagerly("the setting on every node", () -> node.store.cluster().join().leaseReads());
             }
             var event = leader.events(Kind.LEASE_READS_CHANGED).getLast();
             assertEquals("lease reads are switched on", event.text());
@@ -98,17 +98,17 @@ class LeaseReadsTest {
             awaitLatestVersion(cluster);
             var old = cluster.leader();
             setLeaseReads(old, true);
-            await("a lease", () -> answersAlone(old));
+            Await.eagerly("a lease", () -> answersAlone(old));
             old.transport.isolated = true;
-            await("the end of the lease", () -> !answersAlone(old));
+            Await.eagerly("the end of the lease", () -> !answersAlone(old));
             var late = assertInstanceOf(Outcome.Overloaded.class,
                     read(old, Duration.ofMillis(200)));
             assertEquals(Busy.NO_LEADER, late.cause());
-            await("another leader",
+            Await.eagerly("another leader",
                     () -> cluster.nodes().stream().anyMatch(it -> it != old && it.view().leads()));
             assertFalse(answersAlone(old));
             old.transport.isolated = false;
-            await("the old leader to catch up",
+            Await.eagerly("the old leader to catch up",
                     () -> read(old, TIMEOUT) instanceof Outcome.Applied);
         }
     }
@@ -126,7 +126,7 @@ class LeaseReadsTest {
             awaitLatestVersion(cluster);
             var leader = cluster.leader();
             setLeaseReads(leader, true);
-            await("a lease", () -> answersAlone(leader));
+            Await.eagerly("a lease", () -> answersAlone(leader));
             var unanswered = new CountDownLatch(reads);
             var connection = new Object();
             leader.loop.execute(new Runnable() {
@@ -160,13 +160,13 @@ class LeaseReadsTest {
             awaitLatestVersion(cluster);
             var old = cluster.leader();
             setLeaseReads(old, true);
-            await("a lease", () -> answersAlone(old));
+            Await.eagerly("a lease", () -> answersAlone(old));
             assertInstanceOf(Outcome.Applied.class,
                     old.store.write(new Command.Transfer(null), TIMEOUT).join());
             assertFalse(answersAlone(old));
             var next = cluster.leader();
             assertTrue(next != old);
-            await("a lease of the next leader", () -> answersAlone(next));
+            Await.eagerly("a lease of the next leader", () -> answersAlone(next));
         }
     }
 
@@ -178,7 +178,7 @@ class LeaseReadsTest {
             var only = cluster.leader();
             only.stop();
             cluster.start(only.self);
-            await("a lease", () -> answersAlone(cluster.leader()));
+            Await.eagerly("a lease", () -> answersAlone(cluster.leader()));
         }
     }
 }

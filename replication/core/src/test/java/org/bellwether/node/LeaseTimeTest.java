@@ -12,6 +12,7 @@ import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ class LeaseTimeTest {
             old.transport.sendFilter = message -> message instanceof PeerMessage.LeaseTimes times
                     && held.complete(times) ? Optional.empty() : Optional.of(message);
             var next = handOver(cluster);
-            LocalCluster.await("the times", held::isDone);
+            Await.eagerly("the times", held::isDone);
             edit(next, new LeaseEdit.Renew(renewed, LeaseEdit.ANY_USER));
 
             var late = new PeerMessage.LeaseTimes(held.join().term(), held.join().times().stream()
@@ -63,11 +64,11 @@ class LeaseTimeTest {
                             time.leftMillis() / 60))
                     .toList());
             old.loop.execute(() -> old.transport.send(next.self.id(), late));
-            LocalCluster.await("the shorter time", () -> leftMillis(next, abandoned) <= 60_000);
+            Await.eagerly("the shorter time", () -> leftMillis(next, abandoned) <= 60_000);
             assertTrue(leftMillis(next, renewed) > 60_000);
 
             var third = handOver(cluster);
-            LocalCluster.await("the time to be passed on",
+            Await.eagerly("the time to be passed on",
                     () -> leftMillis(third, abandoned) <= 60_000);
         }
     }
@@ -84,7 +85,7 @@ class LeaseTimeTest {
             long before = leader.lastIndex();
             var _ = send(leader, new Command.Put(Bytes.utf8("slow"), Bytes.EMPTY));
             var renewal = send(leader, new LeaseEdit.Renew(renewed, LeaseEdit.ANY_USER));
-            LocalCluster.await("the end of the longer lease",
+            Await.eagerly("the end of the longer lease",
                     () -> leader.lastIndex() >= before + 2);
             disk.countDown();
             renewal.join().orThrow();

@@ -16,8 +16,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Address;
@@ -57,6 +55,7 @@ import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.TableChecksum;
 import org.bellwether.storage.View;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.MemoryNetwork;
 import org.jspecify.annotations.Nullable;
 
@@ -67,8 +66,6 @@ public final class LocalCluster implements AutoCloseable {
     /// for that timeout chooses another.
     public static final ClusterConfig STEADY = ClusterConfig.DEFAULT
             .withElectionTimeout(Duration.ofSeconds(15));
-    /// Between two checks of a condition, so that they leave the processor to the nodes.
-    private static final long POLL_NANOS = 100_000;
     static final long WALL_ORIGIN = 1_700_000_000_000L;
     private static final LogConfig LOG_CONFIG = new LogConfig(1 << 20, 0, 1 << 18);
 
@@ -341,7 +338,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public RunningNode leader() {
-        await("a leader", () -> running.stream().anyMatch(each -> each.view().leads()));
+        Await.eagerly("a leader", () -> running.stream().anyMatch(each -> each.view().leads()));
         return running.stream().filter(each -> each.view().leads()).findFirst().orElseThrow();
     }
 
@@ -351,17 +348,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public void awaitReady() {
-        await("every node ready",
+        Await.eagerly("every node ready",
                 () -> running.stream().allMatch(each -> each.view().notReady() == null));
-    }
-
-    public static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end > 0)
-                throw new AssertionError("timed out waiting for " + what);
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 
     @Override

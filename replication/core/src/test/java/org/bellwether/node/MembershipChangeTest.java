@@ -25,6 +25,7 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,7 +61,7 @@ class MembershipChangeTest {
     }
 
     private static void awaitVoters(LocalCluster cluster, int count) {
-        LocalCluster.await(count + " voters in every list",
+        Await.eagerly(count + " voters in every list",
                 () -> cluster.nodes().stream().allMatch(node -> voters(node) == count));
     }
 
@@ -87,7 +88,7 @@ class MembershipChangeTest {
             };
             awaitVoters(cluster, 3);
             cluster.join(cluster.leader(), "n4");
-            LocalCluster.await("a later membership", () -> names(joined).contains("n4"));
+            Await.eagerly("a later membership", () -> names(joined).contains("n4"));
         }
     }
 
@@ -100,7 +101,7 @@ class MembershipChangeTest {
                 // Any node forwards the request to the leader.
                 var joined = cluster.join(cluster.nodes().getLast(), "n" + size);
                 int known = size;
-                LocalCluster.await("every node to show " + size + " nodes", () -> cluster.nodes()
+                Await.eagerly("every node to show " + size + " nodes", () -> cluster.nodes()
                         .stream()
                         .allMatch(node -> node.store.cluster().join().members().size() == known));
                 assertEquals("one", get(joined));
@@ -142,7 +143,7 @@ class MembershipChangeTest {
     void nodeThatHasVotedCannotJoinAgainWithItsNonce() throws Exception {
         try (var cluster = new LocalCluster(folder, 2)) {
             var third = cluster.join(cluster.leader(), "third");
-            LocalCluster.await("a third voter", () -> voters(cluster.leader()) == 3);
+            Await.eagerly("a third voter", () -> voters(cluster.leader()) == 3);
             var again = new Command.Join(new UUID(8, third.self.peer().port()), "third",
                     third.self.peer(), third.self.http());
             third.stop();
@@ -169,14 +170,14 @@ class MembershipChangeTest {
         var config = ClusterConfig.DEFAULT.withDeadAfter(Duration.ofSeconds(2));
         try (var cluster = new LocalCluster(folder, 3, config)) {
             var spare = cluster.join(cluster.leader(), "spare");
-            LocalCluster.await("the joined node to be ready",
+            Await.eagerly("the joined node to be ready",
                     () -> spare.view().notReady() == null);
             assertEquals(3, voters(cluster.leader()));
             var dead = cluster.nodes().stream()
                     .filter(node -> node != spare && !node.view().leads()).findFirst()
                     .orElseThrow();
             dead.stop();
-            LocalCluster.await("the removal of the dead voter",
+            Await.eagerly("the removal of the dead voter",
                     () -> cluster.nodes().stream().allMatch(node -> node.store.cluster().join()
                             .members().stream().map(peer -> peer.member().id())
                             .noneMatch(dead.self.id()::equals)));
@@ -196,7 +197,7 @@ class MembershipChangeTest {
         var config = ClusterConfig.DEFAULT.withDeadAfter(Duration.ZERO);
         try (var cluster = new LocalCluster(folder, 3, config)) {
             var spare = cluster.join(cluster.leader(), "spare");
-            LocalCluster.await("the joined node to be ready",
+            Await.eagerly("the joined node to be ready",
                     () -> spare.view().notReady() == null);
             var dead = cluster.nodes().stream()
                     .filter(node -> node != spare && !node.view().leads()).findFirst()
@@ -204,7 +205,7 @@ class MembershipChangeTest {
             dead.stop();
             var leader = cluster.leader();
             // Twice as long as the limit in the test above.
-            LocalCluster.await("four seconds without a message", () -> leader.store.cluster()
+            Await.eagerly("four seconds without a message", () -> leader.store.cluster()
                     .join().members().stream()
                     .anyMatch(peer -> peer.member().id().equals(dead.self.id())
                             && Objects.requireNonNull(peer.sinceHeard()).toSeconds() >= 4));
@@ -234,15 +235,15 @@ class MembershipChangeTest {
             assertInstanceOf(Outcome.Applied.class, write(first, new Command.SetVoters(1)));
             put(first, "kept");
             var replica = cluster.join(first, "n2");
-            LocalCluster.await("the replica to catch up",
+            Await.eagerly("the replica to catch up",
                     () -> replica.view().appliedIndex() == first.view().appliedIndex());
-            LocalCluster.await("the removal", () -> {
+            Await.eagerly("the removal", () -> {
                 var left = write(first, new Command.Remove(first.self.id()));
                 return left instanceof Outcome.Applied;
             });
             assertInstanceOf(RemovedException.class, first.halted.get(20, TimeUnit.SECONDS));
             first.stop();
-            LocalCluster.await("the other to lead", () -> replica.view().leads());
+            Await.eagerly("the other to lead", () -> replica.view().leads());
             assertEquals("kept", get(replica));
             assertEquals(1, voters(replica));
             put(replica, "alone");
@@ -268,7 +269,7 @@ class MembershipChangeTest {
             var other = cluster.nodes().stream()
                     .filter(node -> node != leader && node != silent).findFirst().orElseThrow();
             silent.stop();
-            LocalCluster.await("the leader to refuse the removal", () -> {
+            Await.eagerly("the leader to refuse the removal", () -> {
                 var outcome = write(leader, new Command.Remove(other.self.id()));
                 return outcome instanceof Outcome.Refused(Refusal.Conflict(var why))
                         && why.contains("too few of the remaining voters");
@@ -320,7 +321,7 @@ class MembershipChangeTest {
             assertInstanceOf(Outcome.Applied.class,
                     write(moved, new Command.Move(moved.self.id(), peer, http)));
             // The membership shows them only briefly, because the node then corrects its addresses.
-            LocalCluster.await("the event on every node", () -> cluster.nodes().stream()
+            Await.eagerly("the event on every node", () -> cluster.nodes().stream()
                     .allMatch(node -> node.store.events(0).join().stream()
                             .anyMatch(event -> event.kind() == Kind.NODE_MOVED
                                     && event.text().contains("elsewhere:80"))));

@@ -42,6 +42,7 @@ import org.bellwether.node.state.MachineUpgradeTest;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.testing.Await;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,7 @@ class NodeDiskTest {
             assertFalse(node.halted.isDone());
 
             node.disk.full = false;
-            LocalCluster.await("an accepted write",
+            Await.eagerly("an accepted write",
                     () -> put(node, Bytes.utf8("again")) instanceof Outcome.Applied);
         }
         try (var cluster = new LocalCluster(folder, 1)) {
@@ -168,7 +169,7 @@ class NodeDiskTest {
             var leader = cluster.leader();
             var replica = cluster.replica();
             replica.disk.full = true;
-            LocalCluster.await("every node to show the full disk", () -> {
+            Await.eagerly("every node to show the full disk", () -> {
                 put(leader, LARGE);
                 return cluster.nodes().stream()
                         .allMatch(node -> troublesOf(replica, node).contains(Trouble.DISK_FULL));
@@ -178,7 +179,7 @@ class NodeDiskTest {
             assertEquals(List.of(replica.self.id()), diskFullEvents(leader, Kind.NODE_TROUBLED));
             assertFalse(troublesOf(leader, replica).contains(Trouble.DISK_FULL));
             replica.disk.full = false;
-            LocalCluster.await("every node to show the recovery", () -> cluster.nodes().stream()
+            Await.eagerly("every node to show the recovery", () -> cluster.nodes().stream()
                     .noneMatch(node -> troublesOf(replica, node).contains(Trouble.DISK_FULL)));
             assertEquals(List.of(replica.self.id()), diskFullEvents(leader, Kind.NODE_WELL));
         }
@@ -197,12 +198,12 @@ class NodeDiskTest {
             for (int i = 0; i < 20; i++)
                 assertInstanceOf(Outcome.Applied.class, put(leader, LARGE));
             released.complete(null);
-            LocalCluster.await("every node to show the full disk", () -> cluster.nodes().stream()
+            Await.eagerly("every node to show the full disk", () -> cluster.nodes().stream()
                     .allMatch(node -> troublesOf(replica, node).contains(Trouble.DISK_FULL)));
             assertInstanceOf(Outcome.Applied.class, put(leader, Bytes.utf8("without it")));
             assertFalse(replica.halted.isDone());
             replica.disk.full = false;
-            LocalCluster.await("the replica to catch up",
+            Await.eagerly("the replica to catch up",
                     () -> replica.view().appliedIndex() >= leader.view().appliedIndex());
             assertFalse(replica.halted.isDone());
         } finally {
@@ -218,14 +219,14 @@ class NodeDiskTest {
             var leader = cluster.leader();
             var replica = cluster.replica();
             replica.diskThread.execute(released::join);
-            LocalCluster.await("every node to show the slow disk", () -> {
+            Await.eagerly("every node to show the slow disk", () -> {
                 assertInstanceOf(Outcome.Applied.class, put(leader, SMALL));
                 return cluster.nodes().stream()
                         .allMatch(node -> troublesOf(replica, node).contains(Trouble.SLOW_DISK));
             });
             assertTrue(hasSlowDiskEvent(leader, Kind.NODE_TROUBLED, replica));
             released.complete(null);
-            LocalCluster.await("every node to show the recovery", () -> cluster.nodes().stream()
+            Await.eagerly("every node to show the recovery", () -> cluster.nodes().stream()
                     .noneMatch(node -> troublesOf(replica, node).contains(Trouble.SLOW_DISK)));
             assertTrue(hasSlowDiskEvent(leader, Kind.NODE_WELL, replica));
         } finally {
@@ -250,13 +251,13 @@ class NodeDiskTest {
             for (var node : cluster.nodes()) {
                 if (node != leader) node.disk.full = true;
             }
-            LocalCluster.await("a refusal", () -> refusedForSpace(put(leader, SMALL)));
+            Await.eagerly("a refusal", () -> refusedForSpace(put(leader, SMALL)));
             assertTrue(deleted(leader));
             for (var node : cluster.nodes()) {
                 assertFalse(node.halted.isDone());
                 node.disk.full = false;
             }
-            LocalCluster.await("an accepted write",
+            Await.eagerly("an accepted write",
                     () -> put(leader, Bytes.utf8("again")) instanceof Outcome.Applied);
         }
     }
@@ -308,13 +309,13 @@ class NodeDiskTest {
             assertTrue(changes > 10, "no space was reserved for them");
             assertTrue(refusedForSpace(outcome), outcome::toString);
             // The key is absent, so only with ALL does each delete use some of the rest.
-            LocalCluster.await("the end of the reserved space", () -> refusedForSpace(
+            Await.eagerly("the end of the reserved space", () -> refusedForSpace(
                     node.store.write(new Command.Delete(KEY), Ack.ALL, TIMEOUT).join()));
             assertTrue(node.view().leads());
             assertFalse(node.halted.isDone());
 
             node.disk.full = false;
-            LocalCluster.await("an accepted write",
+            Await.eagerly("an accepted write",
                     () -> put(node, Bytes.utf8("again")) instanceof Outcome.Applied);
         }
     }
@@ -337,13 +338,13 @@ class NodeDiskTest {
                 node.disk.full = true;
                 return output;
             });
-            LocalCluster.await("the announcement and the next segment",
+            Await.eagerly("the announcement and the next segment",
                     () -> node.store.cluster().join().rules().upgradeAt() != null
                             && Files.exists(folder.resolve(node.self.name(), "spare")));
 
             ScriptExecutionTest.send(node, "slow").join().orThrow();
             long later = cluster.wallMillis() + 3 * LocalCluster.STEADY.heartbeat().toMillis();
-            LocalCluster.await("heartbeats with a full log", () -> cluster.wallMillis() > later);
+            Await.eagerly("heartbeats with a full log", () -> cluster.wallMillis() > later);
             node.disk.full = false;
 
             assertInstanceOf(Outcome.Applied.class, upgrade.join().join());
@@ -364,7 +365,7 @@ class NodeDiskTest {
             var before = local(node);
             node.storage.commitFault = fault;
             var waiting = node.store.write(new Command.Put(KEY, Bytes.utf8("waits")), TIMEOUT);
-            LocalCluster.await("a refused commit", () -> node.storage.refusedCommit);
+            Await.eagerly("a refused commit", () -> node.storage.refusedCommit);
             var refused = node.store.write(new Command.Put(KEY, Bytes.utf8("refused")),
                     fault == CommitFault.FULL ? TIMEOUT : Duration.ofMillis(1)).join();
             if (fault == CommitFault.FULL) {
@@ -399,7 +400,7 @@ class NodeDiskTest {
                     throw new CompletionException(failed);
                 }
             });
-            LocalCluster.await("a refused commit", () -> {
+            Await.eagerly("a refused commit", () -> {
                 var at = latest.get();
                 return at != null && at.storage.refusedCommit;
             });
@@ -527,14 +528,14 @@ class NodeDiskTest {
             replica.storage.commitFault = CommitFault.BEHIND;
             assertInstanceOf(Outcome.Applied.class, put(leader, SMALL));
             long written = leader.view().appliedIndex();
-            LocalCluster.await("refused commit", () -> replica.storage.refusedCommit);
+            Await.eagerly("refused commit", () -> replica.storage.refusedCommit);
             long round = onLoop(leader, () -> leader.node.raft().round());
-            LocalCluster.await("later heartbeat reply",
+            Await.eagerly("later heartbeat reply",
                     () -> onLoop(leader, () -> Objects.requireNonNull(
                             leader.node.raft().report(replica.self.id())).echoedRound()) > round);
             assertTrue(reportedIndex(leader, replica) < written);
             replica.storage.commitFault = CommitFault.NONE;
-            LocalCluster.await("applied write", () -> reportedIndex(leader, replica) >= written);
+            Await.eagerly("applied write", () -> reportedIndex(leader, replica) >= written);
         }
     }
 

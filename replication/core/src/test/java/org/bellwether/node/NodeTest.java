@@ -33,6 +33,7 @@ import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.storage.StorageException;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -101,7 +102,7 @@ class NodeTest {
             for (int i = 0; i < writes; i++) {
                 var value = "v" + i;
                 put(leader, KEY, value);
-                LocalCluster.await(value, () -> get(replica, Consistency.LOCAL).equals(value));
+                Await.eagerly(value, () -> get(replica, Consistency.LOCAL).equals(value));
             }
             long ticks = (System.nanoTime() - began) / tick.toNanos();
             assertTrue(ticks < writes / 4, () -> writes + " writes took " + ticks + " ticks");
@@ -310,7 +311,7 @@ class NodeTest {
             copy(old, its);
             cluster.start(replica.self);
             awaitCaughtUp(cluster);
-            LocalCluster.await("the event of the leader",
+            Await.eagerly("the event of the leader",
                     () -> !leader.events(Kind.ENTRIES_FORGOTTEN).isEmpty());
         }
     }
@@ -350,7 +351,7 @@ class NodeTest {
             var back = cluster.start(witness.self);
             assertInstanceOf(LostEntriesException.class,
                     back.halted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-            LocalCluster.await("the event of the leader", () -> cluster.leader()
+            Await.eagerly("the event of the leader", () -> cluster.leader()
                     .events(Kind.ENTRIES_FORGOTTEN).stream()
                     .anyMatch(event -> event.text().startsWith("the leader lacks entry ")));
         }
@@ -359,7 +360,7 @@ class NodeTest {
     private static void awaitCaughtUp(LocalCluster cluster) {
         long last = cluster.leader().lastIndex();
         for (var node : cluster.nodes()) {
-            LocalCluster.await(node.self + " to catch up", () -> {
+            Await.eagerly(node.self + " to catch up", () -> {
                 var view = node.view();
                 return view.appliedIndex() >= last && view.notReady() == null;
             });

@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -29,6 +28,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,7 +156,7 @@ public class ScriptExecutionTest {
             var runs = Stream.generate(() -> send(node, "slow")).limit(30).toList();
             expiring.join().orThrow();
 
-            await("only the counter is left", () -> node.metadata().keys() == 1);
+            Await.eagerly("only the counter is left", () -> node.metadata().keys() == 1);
             assertFalse(runs.getLast().isDone());
         }
     }
@@ -185,7 +185,7 @@ public class ScriptExecutionTest {
             if (full.equals("disk")) {
                 node.disk.full = true;
                 var filler = new Command.Put(Bytes.utf8("filler"), Bytes.wrap(new byte[200_000]));
-                await("a refused write",
+                Await.eagerly("a refused write",
                         () -> node.store.write(filler, TIMEOUT).join() instanceof Outcome.Refused);
                 assertRefusedForSpace(node.store
                         .write(new Command.SetScripts(ScriptRecord.NONE.next(KEY)), TIMEOUT)
@@ -254,7 +254,7 @@ public class ScriptExecutionTest {
                     .write(new Command.SetScripts(ScriptRecord.NONE.next(KEY)), TIMEOUT).join());
             replica.stop();
             cluster.start(replica.self);
-            await("the scripts on every node", () -> cluster.nodes().stream()
+            Await.eagerly("the scripts on every node", () -> cluster.nodes().stream()
                     .allMatch(
                             at -> CompletableFuture.supplyAsync(at.node.store()::scripts, at.loop)
                                     .join().equals(first)));

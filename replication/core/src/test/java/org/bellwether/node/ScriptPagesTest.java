@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -21,6 +20,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptEdit.Kind;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.testing.Await;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,7 +68,7 @@ class ScriptPagesTest {
             replica.stop();
             cluster.start(replica.self);
             var whole = new ScriptEdit(changes, Kind.REPLACE, Bytes.wrap(content.toByteArray()));
-            await("the scripts on every node, seed " + seed,
+            Await.eagerly("the scripts on every node, seed " + seed,
                     () -> cluster.nodes().stream().allMatch(at -> whole.equals(after(at, 0, 0))));
             assertNull(after(leader, changes, content.size()));
         }

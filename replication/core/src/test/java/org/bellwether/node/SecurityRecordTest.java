@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +15,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +41,7 @@ class SecurityRecordTest {
     }
 
     private static void awaitEverywhere(LocalCluster cluster, SecurityRecord expected) {
-        await("the settings on every node", () -> cluster.nodes().stream()
+        Await.eagerly("the settings on every node", () -> cluster.nodes().stream()
                 .allMatch(node -> security(node).equals(expected)));
     }
 

@@ -2,7 +2,6 @@ package org.bellwether.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -21,6 +20,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,7 +89,7 @@ class SlowDiskTest {
     }
 
     private void awaitAnswers(String... expected) {
-        await(List.of(expected) + "", () -> answers.size() >= expected.length);
+        Await.eagerly(List.of(expected) + "", () -> answers.size() >= expected.length);
         assertEquals(List.of(expected), answers);
     }
 

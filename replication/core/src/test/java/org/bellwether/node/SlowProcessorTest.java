@@ -1,7 +1,5 @@
 package org.bellwether.node;
 
-import static org.bellwether.node.LocalCluster.await;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +45,7 @@ class SlowProcessorTest {
             cluster.awaitReady();
             var starved = cluster.leader();
             starved.loop.execute(() -> starve(starved, ended));
-            await("another leader that names the trouble", () -> cluster.nodes().stream()
+            Await.eagerly("another leader that names the trouble", () -> cluster.nodes().stream()
                     .anyMatch(node -> node != starved && node.view().leads()
                             && names(node, starved)));
             ended.set(true);

@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -34,6 +33,7 @@ import org.bellwether.api.Token;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,7 +99,7 @@ class SnapshotTest {
             put(node, 0, 400);
             var old = new Token(1, 5);
             assertInstanceOf(Outcome.Applied.class, included(node, old));
-            await("log compaction", () -> base(node) > 100);
+            Await.eagerly("log compaction", () -> base(node) > 100);
             // The token is of the latest term, which this node's log holds to its end.
             assertInstanceOf(Outcome.Applied.class, included(node, old));
             node.stop();
@@ -111,7 +111,7 @@ class SnapshotTest {
             put(again, 400, 10);
             assertHolds(again, 409);
             put(again, 410, 390);
-            await("a log with entries of the next term only", () -> base(again) > 600);
+            Await.eagerly("a log with entries of the next term only", () -> base(again) > 600);
             var refused = assertInstanceOf(Outcome.Refused.class, included(again, old));
             assertInstanceOf(Refusal.Forgotten.class, refused.why());
         }
@@ -128,12 +128,12 @@ class SnapshotTest {
             stopped.stop();
             var corrupt = cluster.leader();
             put(corrupt, 10, 300);
-            await("log compaction", () -> base(corrupt) > 100);
+            Await.eagerly("log compaction", () -> base(corrupt) > 100);
             corrupt.addWrongRowKeepingChecksum();
             var back = cluster.start(stopped.self);
-            await("a repair", () -> !corrupt.events(Kind.STATE_REPAIRED).isEmpty());
+            Await.eagerly("a repair", () -> !corrupt.events(Kind.STATE_REPAIRED).isEmpty());
             assertEquals(1, corrupt.events(Kind.STATE_DIVERGED).size());
-            await("equal tables on every node",
+            Await.eagerly("equal tables on every node",
                     () -> cluster.nodes().stream().map(RunningNode::metadata).distinct()
                             .count() == 1);
             cluster.awaitReady();
@@ -151,7 +151,7 @@ class SnapshotTest {
             stopped.stop();
             var leader = cluster.leader();
             put(leader, 10, 300);
-            await("log compaction", () -> base(leader) > 50);
+            Await.eagerly("log compaction", () -> base(leader) > 50);
             var stop = new AtomicBoolean();
             var written = new int[]{310};
             var writer = Thread.ofPlatform().start(() -> {
@@ -161,16 +161,16 @@ class SnapshotTest {
                 }
             });
             var back = cluster.start(stopped.self);
-            await("the replica to catch up", () -> back.view().notReady() == null);
+            Await.eagerly("the replica to catch up", () -> back.view().notReady() == null);
             stop.set(true);
             writer.join();
-            await("the replica's log to start after the snapshot", () -> base(back) > 0);
+            Await.eagerly("the replica's log to start after the snapshot", () -> base(back) > 0);
             for (int i = written[0] - 200; i < written[0]; i++)
                 assertHolds(back, i);
             back.stop();
             // The installed snapshot survives a restart.
             var third = cluster.start(stopped.self);
-            await("the replica to catch up", () -> third.view().notReady() == null);
+            Await.eagerly("the replica to catch up", () -> third.view().notReady() == null);
             assertHolds(third, written[0] - 1);
         }
     }
@@ -180,12 +180,12 @@ class SnapshotTest {
         try (var cluster = cluster(1)) {
             var leader = cluster.leader();
             put(leader, 0, 400);
-            await("log compaction", () -> base(leader) > 100);
+            Await.eagerly("log compaction", () -> base(leader) > 100);
             var newNode = cluster.join(leader, "n2");
-            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            Await.eagerly("the new node to catch up", () -> newNode.view().notReady() == null);
             for (int i = 200; i < 400; i++)
                 assertHolds(newNode, i);
-            await("its promotion", () -> newNode.view().self().voter());
+            Await.eagerly("its promotion", () -> newNode.view().self().voter());
             put(leader, 400, 20);
             assertHolds(newNode, 419);
         }
@@ -196,7 +196,7 @@ class SnapshotTest {
         try (var cluster = cluster(1)) {
             var leader = cluster.leader();
             put(leader, 0, 200);
-            await("log compaction", () -> base(leader) > 100);
+            Await.eagerly("log compaction", () -> base(leader) > 100);
             var transfers = new ConcurrentSkipListSet<Long>();
             leader.transport.sendFilter = message -> {
                 if (!(message instanceof PeerMessage.SnapshotSlice slice))
@@ -205,18 +205,18 @@ class SnapshotTest {
                 return Optional.empty();
             };
             var newNode = cluster.join(leader, "n2");
-            await("a slice", () -> !transfers.isEmpty());
+            Await.eagerly("a slice", () -> !transfers.isEmpty());
             newNode.transport.isolated = true;
             put(leader, 200, 200);
 
             leader.storage.needsDiskSpace = true;
-            await("compaction of the held entries", () -> base(leader) > 300);
-            await("the end of the transfer", () -> CompletableFuture
+            Await.eagerly("compaction of the held entries", () -> base(leader) > 300);
+            Await.eagerly("the end of the transfer", () -> CompletableFuture
                     .supplyAsync(leader.node::snapshotsBeingSent, leader.loop).join() == 0);
 
             leader.transport.sendFilter = Optional::of;
             newNode.transport.isolated = false;
-            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            Await.eagerly("the new node to catch up", () -> newNode.view().notReady() == null);
         }
     }
 
@@ -227,7 +227,7 @@ class SnapshotTest {
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, tight)) {
             var leader = cluster.leader();
             put(leader, 0, 200);
-            await("log compaction", () -> base(leader) > 100);
+            Await.eagerly("log compaction", () -> base(leader) > 100);
             var transfers = new ConcurrentSkipListSet<Long>();
             var hasWritten = new AtomicBoolean();
             leader.transport.sendFilter = message -> {
@@ -237,12 +237,12 @@ class SnapshotTest {
                 return Optional.of(message).filter(_ -> hasWritten.get());
             };
             var newNode = cluster.join(leader, "n2");
-            await("the last slice", () -> !transfers.isEmpty());
+            Await.eagerly("the last slice", () -> !transfers.isEmpty());
             put(leader, 200, 180);
             hasWritten.set(true);
-            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            Await.eagerly("the new node to catch up", () -> newNode.view().notReady() == null);
             assertEquals(1, transfers.size());
-            await("compaction of the held entries", () -> base(leader) > 300);
+            Await.eagerly("compaction of the held entries", () -> base(leader) > 300);
         }
     }
 
@@ -255,10 +255,10 @@ class SnapshotTest {
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, slow)) {
             var leader = cluster.leader();
             put(leader, 0, 400);
-            await("log compaction", () -> base(leader) > 100);
+            Await.eagerly("log compaction", () -> base(leader) > 100);
             long startNanos = System.nanoTime();
             var newNode = cluster.join(leader, "n2");
-            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            Await.eagerly("the new node to catch up", () -> newNode.view().notReady() == null);
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             // The first value is sent without delay.
             double secondsMin = 199.0 * VALUE_BYTES / rate;
@@ -274,10 +274,10 @@ class SnapshotTest {
             var leader = cluster.leader();
             put(leader, 0, 300);
             for (var node : cluster.nodes())
-                await("log compaction", () -> base(node) > 50);
+                Await.eagerly("log compaction", () -> base(node) > 50);
             var back = cluster.start(stopped.self);
             leader.stop();
-            await("the replica to catch up", () -> back.view().notReady() == null);
+            Await.eagerly("the replica to catch up", () -> back.view().notReady() == null);
             assertHolds(back, 299);
         }
     }
@@ -289,7 +289,7 @@ class SnapshotTest {
         try (var cluster = cluster(1)) {
             var leader = cluster.leader();
             put(leader, 0, 400);
-            await("log compaction", () -> base(leader) > 100);
+            Await.eagerly("log compaction", () -> base(leader) > 100);
             var transfers = new ConcurrentSkipListSet<Long>();
             var sent = new ConcurrentHashMap<Integer, Integer>();
             leader.transport.sendFilter = message -> {
@@ -300,7 +300,7 @@ class SnapshotTest {
                 return slice.part() == 5 && times < 3 ? Optional.empty() : Optional.of(message);
             };
             var newNode = cluster.join(leader, "n2");
-            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            Await.eagerly("the new node to catch up", () -> newNode.view().notReady() == null);
             assertEquals(1, transfers.size());
             assertTrue(sent.size() > 10, sent::toString);
             assertEquals(3, sent.get(5));
@@ -319,7 +319,7 @@ class SnapshotTest {
         try (var cluster = cluster(1)) {
             var leader = cluster.leader();
             put(leader, 0, 400);
-            await("log compaction", () -> base(leader) > 100);
+            Await.eagerly("log compaction", () -> base(leader) > 100);
             var held = new AtomicInteger(20);
             var lost = new AtomicInteger();
             leader.transport.sendFilter = message -> {
@@ -330,17 +330,17 @@ class SnapshotTest {
                 return Optional.empty();
             };
             var newNode = cluster.join(leader, "n2");
-            await("some rows to be copied", () -> share(leader, "n2") > 0.2);
+            Await.eagerly("some rows to be copied", () -> share(leader, "n2") > 0.2);
             double copied = share(leader, "n2");
             lost.set(0);
             held.set(Integer.MAX_VALUE);
             // By then the leader has updated the progress several times.
-            await("the last part to be lost again and again", () -> {
+            Await.eagerly("the last part to be lost again and again", () -> {
                 double now = share(leader, "n2");
                 assertTrue(now >= copied, () -> now + " behind " + copied);
                 return lost.get() > 3;
             });
-            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            Await.eagerly("the new node to catch up", () -> newNode.view().notReady() == null);
         }
     }
 
@@ -371,20 +371,20 @@ class SnapshotTest {
         try (var cluster = cluster(1)) {
             var leader = cluster.leader();
             put(leader, 0, 400);
-            await("log compaction", () -> base(leader) > 100);
+            Await.eagerly("log compaction", () -> base(leader) > 100);
             leader.transport.sendFilter = message -> Optional
                     .of(message instanceof PeerMessage.SnapshotSlice slice && slice.part() == 3
                             ? withBitFlip(slice)
                             : message);
             var newNode = cluster.join(leader, "n2");
-            await("the rejection", () -> !newNode.events(Kind.SNAPSHOT_REFUSED).isEmpty());
+            Await.eagerly("the rejection", () -> !newNode.events(Kind.SNAPSHOT_REFUSED).isEmpty());
             var refused = newNode.events(Kind.SNAPSHOT_REFUSED).getFirst();
             assertTrue(refused.text().contains("was announced with"), refused::text);
             assertEquals(0, newNode.metadata().keys());
             assertNotNull(newNode.view().notReady());
             assertTrue(newNode.events(Kind.SNAPSHOT_INSTALLED).isEmpty());
             leader.transport.sendFilter = Optional::of;
-            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            Await.eagerly("the new node to catch up", () -> newNode.view().notReady() == null);
             for (int i = 200; i < 400; i++)
                 assertHolds(newNode, i);
         }
@@ -399,12 +399,12 @@ class SnapshotTest {
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance)) {
             var node = cluster.leader();
             put(node, 0, 130);
-            await("durable tables", () -> durable(node) >= 130);
+            Await.eagerly("durable tables", () -> durable(node) >= 130);
             put(node, 130, 40);
-            await("durable tables", () -> durable(node) >= 170);
+            Await.eagerly("durable tables", () -> durable(node) >= 170);
             assertEquals(0, base(node), "two segments are full, but not yet an hour old");
             var written = new int[]{170};
-            await("log compaction", () -> {
+            Await.eagerly("log compaction", () -> {
                 put(node, written[0]++, 1);
                 return base(node) > 100;
             });
@@ -422,7 +422,7 @@ class SnapshotTest {
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance)) {
             var leader = cluster.leader();
             put(leader, 0, 400);
-            await("log compaction", () -> base(leader) > 100);
+            Await.eagerly("log compaction", () -> base(leader) > 100);
             var begun = new CompletableFuture<Void>();
             leader.transport.sendFilter = message -> {
                 if (!(message instanceof PeerMessage.SnapshotSlice)) return Optional.of(message);
@@ -433,17 +433,17 @@ class SnapshotTest {
             begun.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             long snapshotIndex = leader.metadata().appliedIndex();
             put(leader, 400, 300);
-            await("durable tables", () -> durable(leader) > snapshotIndex + 250);
+            Await.eagerly("durable tables", () -> durable(leader) > snapshotIndex + 250);
             put(leader, 700, 50);
             assertTrue(base(leader) <= snapshotIndex,
                     () -> base(leader) + " entries are removed, but the receiver needs those after "
                             + snapshotIndex);
             leader.transport.sendFilter = Optional::of;
-            await("the new node to catch up", () -> newNode.view().notReady() == null);
+            Await.eagerly("the new node to catch up", () -> newNode.view().notReady() == null);
             assertHolds(newNode, 749);
             assertEquals(1, newNode.events(Kind.SNAPSHOT_INSTALLED).size());
             var written = new int[]{750};
-            await("log compaction", () -> {
+            Await.eagerly("log compaction", () -> {
                 put(leader, written[0], 100);
                 written[0] += 100;
                 return base(leader) > snapshotIndex;

@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -27,6 +26,7 @@ import org.bellwether.node.state.MachineUpgradeTest;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,10 +106,10 @@ class StalledLogTest {
         writeAndRead(replica);
         long index = replica.view().appliedIndex();
         long round = ask(leader, node -> node.raft().round());
-        await("a later heartbeat", () -> ask(leader, report).echoedRound() > round);
+        Await.eagerly("a later heartbeat", () -> ask(leader, report).echoedRound() > round);
         assertTrue(ask(leader, report).appliedIndex() < index);
         stall.countDown();
-        await("the report of the sync", () -> ask(leader, report).appliedIndex() >= index);
+        Await.eagerly("the report of the sync", () -> ask(leader, report).appliedIndex() >= index);
     }
 
     @Test
@@ -156,10 +156,10 @@ class StalledLogTest {
         var replica = cluster.replica();
         applied(leader.store.write(PUT, Ack.ALL, TIMEOUT));
         stall = replica.holdDisk();
-        await("the upgrade", () -> leader.store.write(new Command.Upgrade(), TIMEOUT)
+        Await.eagerly("the upgrade", () -> leader.store.write(new Command.Upgrade(), TIMEOUT)
                 .join() instanceof Outcome.Applied);
         long index = leader.view().appliedIndex();
-        await("its delivery", () -> ask(replica, node -> node.raft().hasDelivered(index)));
+        Await.eagerly("its delivery", () -> ask(replica, node -> node.raft().hasDelivered(index)));
         assertEquals(RulesVersion.NEWEST, replica.metadata().version());
         stall.countDown();
         MachineUpgradeTest.awaitVersion(cluster, next);
@@ -179,11 +179,11 @@ class StalledLogTest {
         stall = replica.holdDisk();
         var written = writeAndRead(leader);
         long index = leader.view().appliedIndex();
-        await("the delivery", () -> ask(replica, node -> node.raft().hasDelivered(index)));
+        Await.eagerly("the delivery", () -> ask(replica, node -> node.raft().hasDelivered(index)));
         replica.flush();
         assertTrue(replica.storage.durableIndex() < index);
         stall.countDown();
-        await("the write", () -> replica.view().revision().equals(written));
+        Await.eagerly("the write", () -> replica.view().revision().equals(written));
     }
 
     @Test

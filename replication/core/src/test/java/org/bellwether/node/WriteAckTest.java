@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -25,6 +24,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Token;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -115,7 +115,7 @@ class WriteAckTest {
             for (var writer : cluster.nodes())
                 assertFalse(replicated(writer, Duration.ofSeconds(1)).everywhere());
             var back = cluster.start(third.self);
-            await("the restarted node to be ready", () -> back.view().notReady() == null);
+            Await.eagerly("the restarted node to be ready", () -> back.view().notReady() == null);
             assertTrue(replicated(cluster.replica(), TIMEOUT).everywhere());
         }
     }
@@ -137,7 +137,7 @@ class WriteAckTest {
                                 ack, TIMEOUT, answer::complete);
                     }
                 });
-                await("all answers", () -> answers.size() == acks.size()
+                Await.eagerly("all answers", () -> answers.size() == acks.size()
                         && answers.stream().allMatch(CompletableFuture::isDone));
                 var revisions = answers.stream().map(CompletableFuture::join)
                         .filter(Outcome.Applied.class::isInstance)
@@ -179,10 +179,10 @@ class WriteAckTest {
             old.transport.isolated = true;
             var first = accepted(old, "lost");
             var last = accepted(old, "lost too");
-            await("another leader",
+            Await.eagerly("another leader",
                     () -> cluster.nodes().stream().anyMatch(it -> it != old && it.view().leads()));
             old.transport.isolated = false;
-            await("the loss in the events", () -> !old.events(Kind.WRITES_LOST).isEmpty());
+            Await.eagerly("the loss in the events", () -> !old.events(Kind.WRITES_LOST).isEmpty());
             var lost = old.events(Kind.WRITES_LOST).getFirst();
             assertEquals(first, new Token(lost.term(), lost.index()));
             assertTrue(lost.text().contains(first + " to " + last), lost::text);
@@ -211,7 +211,7 @@ class WriteAckTest {
             assertInstanceOf(Outcome.Applied.class,
                     put(cluster.leader(), "later", Ack.QUORUM, TIMEOUT));
             var back = cluster.start(old.self);
-            await("the loss in the events", () -> !back.events(Kind.TAIL_REPLACED).isEmpty());
+            Await.eagerly("the loss in the events", () -> !back.events(Kind.TAIL_REPLACED).isEmpty());
             var refused = assertInstanceOf(Outcome.Refused.class,
                     read(back, new Consistency.Including(token), TIMEOUT));
             assertEquals(new Refusal.Lost(token), refused.why());

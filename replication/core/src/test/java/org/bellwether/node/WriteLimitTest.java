@@ -1,17 +1,18 @@
 package org.bellwether.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.util.List;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Refusal;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Refusal;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +27,7 @@ class WriteLimitTest {
     }
 
     private static void awaitLimit(LocalCluster cluster, long bytes) {
-        LocalCluster.await("a limit of " + bytes + " on all nodes",
+        Await.eagerly("a limit of " + bytes + " on all nodes",
                 () -> cluster.nodes().stream().allMatch(node -> limitAt(node) == bytes));
     }
 

@@ -12,20 +12,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.api.StoreCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -117,7 +118,7 @@ class CollectionsOnFaultyDiskTest {
 
     private void awaitRemovalOfUnusedBlocks() {
         expected.tickUntilIdle();
-        LocalCluster.await("the removal of unused blocks",
+        Await.eagerly("the removal of unused blocks",
                 () -> node.metadata().keys() == expected.storage.metadata().keys());
     }
 
@@ -165,7 +166,7 @@ class CollectionsOnFaultyDiskTest {
         node.disk.full = false;
         node.storage.lacksRoom = false;
         var push = command("RPUSH list new");
-        LocalCluster.await("an accepted write", () -> write(push) instanceof Outcome.Applied);
+        Await.eagerly("an accepted write", () -> write(push) instanceof Outcome.Applied);
         expected.apply(push);
         restart();
         assertTrue(hasExpectedContents());

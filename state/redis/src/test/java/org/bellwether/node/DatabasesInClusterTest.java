@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,7 +67,7 @@ class DatabasesInClusterTest {
             cluster.awaitReady();
             assertEquals(List.of(KEPT), keys(second, 0));
             assertEquals(List.of(), keys(second, 1));
-            await("only the key and the catalog", () -> second.metadata().keys() == 2);
+            Await.eagerly("only the key and the catalog", () -> second.metadata().keys() == 2);
             assertEquals(List.of(KEPT), keys(second, 0));
             assertEquals(1L, CompletableFuture.supplyAsync(() -> {
                 try (var backup = Objects.requireNonNull(second.node.store().backup())) {

@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,6 +27,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +42,7 @@ class ExpiryTest {
     private LocalCluster cluster(int nodes) throws Exception {
         var cluster = new LocalCluster(folder, RedisCommands.ALL, nodes);
         cluster.awaitReady();
-        await("a version that supports expiry",
+        Await.eagerly("a version that supports expiry",
                 () -> cluster.nodes().stream().allMatch(node -> node.metadata().version() >= 2));
         return cluster;
     }
@@ -70,7 +70,7 @@ class ExpiryTest {
         var leader = cluster.leader();
         long keys = leader.metadata().keys();
         put(leader, Bytes.utf8("short-lived"), Duration.ofMillis(20));
-        await("expiry of the short-lived key", () -> leader.metadata().keys() == keys);
+        Await.eagerly("expiry of the short-lived key", () -> leader.metadata().keys() == keys);
     }
 
     @Test
@@ -79,11 +79,11 @@ class ExpiryTest {
             long start = System.nanoTime();
             put(cluster.replica(), KEY, Duration.ofMillis(700));
             assertTrue(exists(cluster.replica()));
-            await("expiry of the key", () -> cluster.replica().metadata().keys() == 0);
+            Await.eagerly("expiry of the key", () -> cluster.replica().metadata().keys() == 0);
             long millis = (System.nanoTime() - start) / 1_000_000;
             assertTrue(millis >= 650, "expired after " + millis + " ms");
             assertTrue(!exists(cluster.replica()));
-            await("expiry on every node",
+            Await.eagerly("expiry on every node",
                     () -> cluster.nodes().stream().allMatch(node -> node.metadata().keys() == 0));
         }
     }
@@ -114,7 +114,7 @@ class ExpiryTest {
             }
             for (var write : writes)
                 result(write.join());
-            await("expiry of all keys", () -> only.metadata().keys() == 0);
+            Await.eagerly("expiry of all keys", () -> only.metadata().keys() == 0);
         }
     }
 
@@ -127,12 +127,12 @@ class ExpiryTest {
             assertTrue(exists(cluster.leader()));
             var old = cluster.leader();
             old.stop();
-            await("another leader", () -> cluster.nodes().stream()
+            Await.eagerly("another leader", () -> cluster.nodes().stream()
                     .anyMatch(node -> node.view().leads() && node != old));
             assertTrue(exists(cluster.leader()), "the new leader must not expire it either");
             cluster.moveWallClock(Duration.ofDays(-30));
             put(cluster.leader(), KEY, Duration.ofMillis(300));
-            await("expiry of the key", () -> !exists(cluster.leader()));
+            Await.eagerly("expiry of the key", () -> !exists(cluster.leader()));
         }
     }
 
@@ -151,9 +151,9 @@ class ExpiryTest {
     void fieldsExpireWithoutAnyWriteAndAfterARestart() throws Exception {
         try (var cluster = cluster(1)) {
             var first = cluster.leader();
-            await("a version with hashes", () -> first.metadata().version() >= 4);
+            Await.eagerly("a version with hashes", () -> first.metadata().version() >= 4);
             call(first, "HSETEX", "short PX 50 FIELDS 1 a 1");
-            await("only the catalog", () -> first.metadata().keys() == 1);
+            Await.eagerly("only the catalog", () -> first.metadata().keys() == 1);
 
             call(first, "HSETEX", "h EX 90000 FIELDS 1 later 1");
             for (int i = 0; i < 100_000; i += 1000) {
@@ -166,10 +166,10 @@ class ExpiryTest {
             cluster.moveWallClock(Duration.ofDays(1));
             var second = cluster.start(first.self);
             cluster.awaitReady();
-            await("removal of the expired fields", () -> second.metadata().keys() < 10);
+            Await.eagerly("removal of the expired fields", () -> second.metadata().keys() < 10);
             assertEquals(":1", call(second, "HLEN", "h"));
             cluster.moveWallClock(Duration.ofDays(1));
-            await("removal of the key", () -> second.metadata().keys() == 1);
+            Await.eagerly("removal of the key", () -> second.metadata().keys() == 1);
         }
     }
 
@@ -184,7 +184,7 @@ class ExpiryTest {
             cluster.moveWallClock(Duration.ofDays(1));
             cluster.start(only.self);
             cluster.awaitReady();
-            await("expiry of one key", () -> cluster.leader().metadata().keys() == 1);
+            Await.eagerly("expiry of one key", () -> cluster.leader().metadata().keys() == 1);
             assertTrue(!exists(cluster.leader()));
         }
     }
@@ -201,7 +201,7 @@ class ExpiryTest {
             awaitSearch(cluster);
             assertTrue(exists(cluster.leader()));
             cluster.moveWallClock(hour);
-            await("expiry of the date", () -> cluster.leader().metadata().keys() == 1);
+            Await.eagerly("expiry of the date", () -> cluster.leader().metadata().keys() == 1);
             cluster.moveWallClock(hour.multipliedBy(-2));
             awaitSearch(cluster);
             assertTrue(!exists(cluster.leader()), "what has expired stays gone");

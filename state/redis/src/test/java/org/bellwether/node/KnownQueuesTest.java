@@ -27,6 +27,7 @@ import org.bellwether.node.queues.QueueFigures;
 import org.bellwether.node.queues.QueueReport;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ class KnownQueuesTest {
         cluster = new LocalCluster(folder, RedisCommands.ALL, 3, LocalCluster.STEADY,
                 MaintenanceConfig.DEFAULT, version);
         cluster.awaitReady();
-        LocalCluster.await("the rules", () -> cluster.nodes().stream()
+        Await.eagerly("the rules", () -> cluster.nodes().stream()
                 .allMatch(node -> node.metadata().version() == version));
     }
 
@@ -101,7 +102,7 @@ class KnownQueuesTest {
 
     /// @param lines key, type, length, waiting workers, pops and protection, sorted
     private void awaitQueues(String... lines) {
-        LocalCluster.await(List.of(lines).toString(),
+        Await.eagerly(List.of(lines).toString(),
                 () -> report(cluster.replica()) instanceof QueueReport.Listed(var queues, int _)
                         && queues.stream().map(KnownQueuesTest::lineOf).sorted().toList()
                                 .equals(List.of(lines)));
@@ -122,7 +123,7 @@ class KnownQueuesTest {
     private void handOver() {
         var former = cluster.leader();
         write(new Command.Transfer(null)).orThrow();
-        LocalCluster.await("another node leads", () -> !former.view().leads());
+        Await.eagerly("another node leads", () -> !former.view().leads());
     }
 
     private void restartAll() throws Exception {
@@ -137,7 +138,7 @@ class KnownQueuesTest {
     private void evictAllThatMayGo() {
         write(new SettingsEdit(
                 Map.of(Setting.MAXMEMORY, "1", Setting.MAXMEMORY_POLICY, "allkeys-lru"))).orThrow();
-        LocalCluster.await("nothing is left to evict", () -> write((Command) step(
+        Await.eagerly("nothing is left to evict", () -> write((Command) step(
                 "SADD probe x")) instanceof Outcome.Refused(Refusal.StorageFull _));
     }
 
@@ -150,7 +151,7 @@ class KnownQueuesTest {
     }
 
     private void awaitOnlyKeys(String... names) {
-        LocalCluster.await("evictions", () -> List.of(names).containsAll(keys()));
+        Await.eagerly("evictions", () -> List.of(names).containsAll(keys()));
         assertEquals(List.of(names), keys());
     }
 
@@ -184,7 +185,7 @@ class KnownQueuesTest {
         run("RPUSH high a b c", "RPUSH low a", "RPUSH lowest a", "ZADD first 1 a", "ZADD next 1 a",
                 "BRPOP high low 0", "BZPOPMIN first next 0");
         block(cluster.replica(), "BRPOP high lowest 0");
-        LocalCluster.await("both pops",
+        Await.eagerly("both pops",
                 () -> report(cluster.leader()) instanceof QueueReport.Listed(var queues, int _)
                         && queues.stream().anyMatch(queue -> queue.pops() == 2));
         evictAllThatMayGo();
@@ -196,10 +197,10 @@ class KnownQueuesTest {
         start(RulesVersion.NEWEST);
         run("RPUSH jobs a b", "LPOP jobs", "RPUSH reply a", "LPOP reply");
         awaitQueues("jobs list 1 0 1 NONE", "reply list 0 0 1 NONE");
-        LocalCluster.await("the note", () -> storedNotes() == 1);
+        Await.eagerly("the note", () -> storedNotes() == 1);
         run("FLUSHDB", "SWAPDB 2 3", "RPUSH jobs a b c");
         awaitQueues("jobs list 3 0 1 NONE", "reply list 0 0 1 NONE");
-        LocalCluster.await("the note returns", () -> storedNotes() == 1);
+        Await.eagerly("the note returns", () -> storedNotes() == 1);
         handOver();
         awaitQueues("jobs list 3 0 0 NONE");
     }

@@ -26,6 +26,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,14 +98,14 @@ class LargeCollectionsTest {
                         outcome -> answered.add(outcome.getClass()));
             }
         });
-        LocalCluster.await("all replies", () -> answered.size() == 70);
+        Await.eagerly("all replies", () -> answered.size() == 70);
         assertEquals(Set.of(Outcome.Applied.class), Set.copyOf(answered));
     }
 
     @Test
     void anIdleClusterRemovesTheBlocksOfADeletedCollection() {
         node.store.write(new Command.Delete(Bytes.utf8("list")), TIMEOUT).join().orThrow();
-        LocalCluster.await("only the catalog is left", () -> node.metadata().keys() == 1);
+        Await.eagerly("only the catalog is left", () -> node.metadata().keys() == 1);
     }
 
     @Test

@@ -23,6 +23,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,7 +129,7 @@ class LargeResultsTest {
         write(List.of(
                 new Command.Batch(keys.stream().<Command.Single>map(Command.Delete::new).toList())))
                 .getFirst().orThrow();
-        LocalCluster.await("room", () -> put("more", 1) instanceof Outcome.Applied);
+        Await.eagerly("room", () -> put("more", 1) instanceof Outcome.Applied);
     }
 
     @Test
@@ -165,7 +166,7 @@ class LargeResultsTest {
             var refused = assertInstanceOf(Outcome.Refused.class, write(List.of(push)).getFirst());
             assertTrue(refused.why().toString().contains("bytes of memory"), refused::toString);
         }
-        LocalCluster.await("the push",
+        Await.eagerly("the push",
                 () -> write(List.of(push)).getFirst() instanceof Outcome.Applied);
     }
 
@@ -187,7 +188,7 @@ class LargeResultsTest {
         write(IntStream.range(0, RESULTS)
                 .<Command>mapToObj(i -> new Command.Delete(Bytes.utf8("result" + i))).toList())
                 .forEach(Outcome::orThrow);
-        LocalCluster.await("room",
+        Await.eagerly("room",
                 () -> write(List.of(fill("again"))).getFirst() instanceof Outcome.Applied);
     }
 

@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,6 +32,7 @@ import org.bellwether.raft.Message;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,7 +82,7 @@ class LeaderExecutionTest {
     }
 
     private void assertEqualTables() {
-        await("all nodes have the same tables", () -> cluster.nodes().stream()
+        Await.eagerly("all nodes have the same tables", () -> cluster.nodes().stream()
                 .map(RunningNode::metadata).distinct().count() == 1);
     }
 
@@ -174,7 +174,7 @@ class LeaderExecutionTest {
                 .toList()), TIMEOUT);
 
         outcome.join().orThrow();
-        await("the news of the commit", appliedAtCommit::isDone);
+        Await.eagerly("the news of the commit", appliedAtCommit::isDone);
         assertTrue(appliedAtCommit.join() >= last.get());
         assertEqualTables();
     }
@@ -199,7 +199,7 @@ class LeaderExecutionTest {
                 .orElseThrow();
         assertEquals(":0", reply(read(other, query("LLEN", "list"))));
         // The catalog stays.
-        await("the pieces have gone", () -> other.metadata().keys() == 1);
+        Await.eagerly("the pieces have gone", () -> other.metadata().keys() == 1);
         leader.transport.sendFilter = Optional::of;
         assertEqualTables();
     }

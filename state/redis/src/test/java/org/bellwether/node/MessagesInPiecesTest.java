@@ -6,22 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.IntStream;
-import org.bellwether.api.Read;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,9 +113,9 @@ class MessagesInPiecesTest {
             return Optional.of(message);
         };
         var stuck = write(replica, "RPUSH", "jobs", ABOVE_ENTRY);
-        LocalCluster.await("the requested pieces", () -> sentBytes.get() >= 1_000_000);
+        Await.eagerly("the requested pieces", () -> sentBytes.get() >= 1_000_000);
         var at = write(leader, "RPUSH", "jobs", "first").join().orThrow().at();
-        LocalCluster.await("the entry", () -> replica.view().revision().compareTo(at) >= 0);
+        Await.eagerly("the entry", () -> replica.view().revision().compareTo(at) >= 0);
         assertEquals(1_000_000, sentBytes.get());
         assertFalse(stuck.isDone());
 

@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,7 +13,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Result;
-import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
@@ -22,6 +20,7 @@ import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +47,7 @@ class TrueOutcomesTest {
         cluster.awaitReady();
         leader = cluster.leader();
         replica = cluster.replica();
-        await("the rules", () -> replica.metadata().version() == RulesVersion.NEWEST);
+        Await.eagerly("the rules", () -> replica.metadata().version() == RulesVersion.NEWEST);
         leader.transport.sendFilter = message -> Optional.of(message)
                 .filter(it -> !(it instanceof PeerMessage.ForwardReply));
     }
@@ -103,7 +102,7 @@ class TrueOutcomesTest {
         var gone = new GoneClient(new CompletableFuture<>());
         leader.loop.execute(() -> leader.node.store()
                 .write(new Command.DefinedCall(Calls.of("LPOP", "q")), TIMEOUT, gone));
-        await("the entry", () -> leader.lastIndex() > before);
+        Await.eagerly("the entry", () -> leader.lastIndex() > before);
         assertEquals(":1", reply(write(replica, "RPUSH", "q", "other")));
         var second = write(leader, "RPUSH", "q", "second");
 

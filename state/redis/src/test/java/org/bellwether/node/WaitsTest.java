@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -38,6 +37,7 @@ import org.bellwether.raft.Message;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitReply;
 import org.bellwether.transport.WaitRequest;
@@ -55,7 +55,7 @@ class WaitsTest {
     /// A call on one node.
     private record Waiter(RunningNode at, Wait handle, CompletableFuture<Outcome> outcome) {
         void awaitBlocked() {
-            await("a blocked call", () -> onLoop(at, handle::isBlocked));
+            Await.eagerly("a blocked call", () -> onLoop(at, handle::isBlocked));
         }
 
         /// Returns the last line of the reply.
@@ -121,7 +121,7 @@ class WaitsTest {
                 MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ZERO), RulesVersion.NEWEST);
         push(cluster.leader(), 1);
         for (var node : cluster.nodes())
-            await("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
+            Await.eagerly("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
         cluster.awaitReady();
         assertEquals("0", pop(cluster.leader(), "0").element());
         for (var node : cluster.nodes())
@@ -385,7 +385,7 @@ class WaitsTest {
                 return Optional.empty();
             };
             push(leader, 1);
-            await("an acceptance", () -> held.stream().anyMatch(WaitsTest::hasAcceptance));
+            Await.eagerly("an acceptance", () -> held.stream().anyMatch(WaitsTest::hasAcceptance));
             leader.store.write(new Command.Delete(Bytes.utf8("q")), TIMEOUT).join().orThrow();
             changeSecurity(leader);
             push(leader, 1);

@@ -21,7 +21,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.TamperedFolder;
 import org.bellwether.server.config.StartException;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.Stranger;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;

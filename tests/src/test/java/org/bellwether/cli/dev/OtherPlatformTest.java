@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.frontend.loop.EventLoops;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeAll;

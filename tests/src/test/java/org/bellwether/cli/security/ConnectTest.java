@@ -17,7 +17,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.NodeJs;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.tests.harness.TestCluster;

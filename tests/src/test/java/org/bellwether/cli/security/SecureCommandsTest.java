@@ -30,7 +30,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Shell;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.Server;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.tests.harness.Terminal;
 import org.junit.jupiter.api.AfterAll;

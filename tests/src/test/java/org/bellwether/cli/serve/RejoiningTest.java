@@ -14,7 +14,7 @@ import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.server.offline.ClusterRecovery;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.LocalServers;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

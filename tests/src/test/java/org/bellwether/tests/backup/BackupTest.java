@@ -17,7 +17,7 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.SmallDisk;
 import org.bellwether.transport.Ports;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.disk.Folders;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -20,7 +20,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;

@@ -2,7 +2,7 @@ package org.bellwether.tests.commands;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.BellProgram;
 import org.bellwether.transport.Ports;

@@ -20,7 +20,7 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.Server;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;

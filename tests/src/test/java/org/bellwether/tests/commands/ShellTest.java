@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.serve.ServeCommand;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;

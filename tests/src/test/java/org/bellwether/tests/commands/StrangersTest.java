@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Stranger;
 import org.bellwether.transport.Ports;

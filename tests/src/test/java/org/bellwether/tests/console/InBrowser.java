@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.api.Address;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.Browser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

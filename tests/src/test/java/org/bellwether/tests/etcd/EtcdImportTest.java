@@ -12,7 +12,7 @@ import org.bellwether.etcd.Gateway;
 import org.bellwether.etcd.proto.LeaseListResponse;
 import org.bellwether.etcd.proto.NoFields;
 import org.bellwether.etcd.rpc.JsonMessages;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Tag;

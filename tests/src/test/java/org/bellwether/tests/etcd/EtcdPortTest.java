@@ -30,7 +30,7 @@ import org.bellwether.etcd.proto.RevisionRequest;
 import org.bellwether.etcd.proto.TxnRequest;
 import org.bellwether.etcd.proto.WatchCreateRequest;
 import org.bellwether.etcd.proto.WatchRequest;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.bellwether.etcd.Gateway;
 import org.bellwether.etcd.proto.RangeRequest;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.tests.harness.TestCluster;

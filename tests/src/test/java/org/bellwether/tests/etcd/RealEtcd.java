@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.etcd.Gateway;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.transport.Ports;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.config.StartException;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.FaultyDisks;
 import org.bellwether.tests.harness.PeerRelays;
 import org.bellwether.tests.harness.TestCluster;

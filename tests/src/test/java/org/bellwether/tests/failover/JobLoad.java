@@ -3,7 +3,7 @@ package org.bellwether.tests.failover;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 
 /// The jobs that one application gets. Their IDs are `KIND-PHASE-NUMBER`. Thread-safe.
 final class JobLoad {

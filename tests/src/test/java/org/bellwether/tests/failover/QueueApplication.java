@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.redis.ApplicationCluster;
 import org.bellwether.tests.redis.QueueLibrary;

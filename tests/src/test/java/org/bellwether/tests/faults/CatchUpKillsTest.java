@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;
 import org.junit.jupiter.api.Tag;

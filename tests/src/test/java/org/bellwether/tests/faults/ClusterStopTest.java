@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

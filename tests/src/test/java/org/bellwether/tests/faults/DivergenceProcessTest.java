@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.TamperedFolder;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;
 import org.junit.jupiter.api.Tag;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.bellwether.cli.client.ClusterStatus.Row;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.Debugger;
 import org.bellwether.tests.harness.KillPoint;
 import org.bellwether.tests.harness.KillPoint.Role;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.node.loop.NoBrokenInvariants;
+import org.bellwether.testing.Await;
 
 /// A `bell` process and its output, standard output and error together.
 public final class BellProcess implements AutoCloseable {

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
+import org.bellwether.testing.Await;
 import org.bellwether.testing.SocketSetup;
 import org.bellwether.transport.Ports;
 import org.rocksdb.RocksDB;

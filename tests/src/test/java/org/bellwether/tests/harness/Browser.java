@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.bellwether.cli.client.NodeJson;
+import org.bellwether.testing.Await;
 import org.jspecify.annotations.Nullable;
 
 /// One tab of a headless Chromium, driven by the DevTools protocol. It can reach only 127.0.0.1.

@@ -1,6 +1,5 @@
 package org.bellwether.tests.harness;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
@@ -8,12 +7,14 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
 import org.bellwether.cli.dev.DevCommand;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.Ports;
 
 /// A shell in which `./bell` works as in a checkout, and `bell` as after an installation.

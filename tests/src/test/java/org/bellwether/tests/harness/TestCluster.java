@@ -42,6 +42,7 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.Ports;
 
 /// A cluster of node processes on loopback, numbered from 1. By default there are three; more can join, and any can

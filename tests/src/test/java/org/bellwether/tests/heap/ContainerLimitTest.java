@@ -23,7 +23,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.disk.OnDisk;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

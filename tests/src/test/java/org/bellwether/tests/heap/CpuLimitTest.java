@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.bellwether.api.Address;
 import org.bellwether.disk.OnDisk;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -13,7 +13,7 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Address;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 
 /// Sends a pipeline on a connection of its own, and reads replies of any size without keeping them.
 final class DiscardingClient {

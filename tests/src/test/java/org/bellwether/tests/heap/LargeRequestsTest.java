@@ -24,7 +24,7 @@ import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.resp.commands.AllCommands;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.heap.Shape.Way;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

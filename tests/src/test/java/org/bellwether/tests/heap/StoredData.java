@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.bellwether.api.Address;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 
 /// The large keys that the requests meet. Each type has a *wide* key with long elements, and a *long* key with many short ones.
 /// The elements of a long key are the numbers from 0 on.

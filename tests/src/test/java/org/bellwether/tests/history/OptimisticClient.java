@@ -16,7 +16,7 @@ import org.bellwether.etcd.proto.KeyValue;
 import org.bellwether.etcd.proto.RangeRequest;
 import org.bellwether.etcd.proto.TxnRequest;
 import org.bellwether.etcd.proto.TxnResponse;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import redis.clients.jedis.Jedis;
 
 /// A client that runs optimistic transactions through one node. It deletes a key that it finds, and

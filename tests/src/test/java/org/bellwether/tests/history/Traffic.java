@@ -24,7 +24,7 @@ import org.bellwether.simulation.history.Operation;
 import org.bellwether.simulation.history.Operation.Answer;
 import org.bellwether.simulation.history.Operation.Kind;
 import org.bellwether.simulation.history.Verdict;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.TestCluster;
 
 /// Clients that write and read through every node, and record all answers.

@@ -19,7 +19,7 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;

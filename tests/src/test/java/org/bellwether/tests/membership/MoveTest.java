@@ -11,7 +11,7 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Tag;

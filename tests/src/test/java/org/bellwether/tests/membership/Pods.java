@@ -15,7 +15,7 @@ import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 

@@ -26,7 +26,7 @@ import org.bellwether.redis.rdb.Listpack;
 import org.bellwether.redis.rdb.RdbWriter;
 import org.bellwether.redis.toolkit.Words;
 import org.bellwether.server.config.StartException;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

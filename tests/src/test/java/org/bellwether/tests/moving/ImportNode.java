@@ -6,7 +6,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.server.config.StartException;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
 import redis.clients.jedis.Jedis;

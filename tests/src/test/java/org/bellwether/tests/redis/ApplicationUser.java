@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.net.Socket;
 import org.bellwether.api.Address;
 import org.bellwether.frontend.tls.ClientTls;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.PlainClient;
 import org.bellwether.tests.harness.TestCluster;
 import redis.clients.jedis.DefaultJedisClientConfig;

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.BellProgram;
 import org.bellwether.tests.harness.Terminal;

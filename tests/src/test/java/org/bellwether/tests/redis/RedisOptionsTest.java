@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.server.config.StartException;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

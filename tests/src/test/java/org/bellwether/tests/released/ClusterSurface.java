@@ -28,7 +28,7 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 
 /// Repeats an HTTP request while the cluster is not ready for it.
 final class Retries {

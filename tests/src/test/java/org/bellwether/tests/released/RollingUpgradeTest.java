@@ -36,7 +36,7 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.MixedPipeline;
 import org.bellwether.resp.RealRedis;
 import org.bellwether.resp.RespClient;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.PlainClient;
 import org.bellwether.transport.Ports;

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.bellwether.api.Address;
 import org.bellwether.frontend.tls.ClientTls;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisConnectionException;

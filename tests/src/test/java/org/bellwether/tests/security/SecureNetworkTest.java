@@ -22,7 +22,7 @@ import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.FolderBackup;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Machines;
 import org.bellwether.tests.harness.Terminal;

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Tag;

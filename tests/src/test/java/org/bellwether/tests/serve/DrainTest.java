@@ -10,7 +10,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.ServerProblem;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Tag;

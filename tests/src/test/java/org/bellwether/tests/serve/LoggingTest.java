@@ -13,7 +13,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.transport.Ports;

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.cli.Typed;
 import org.bellwether.resp.NeedsRedis;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Machines;
 import org.bellwether.transport.Ports;

@@ -21,7 +21,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.disk.Folders;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.server.folder.DataFolder;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;

@@ -12,7 +12,7 @@ import java.util.Collections;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 
 /// Harms one node at a time, and waits for the cluster to recover. Each round has every kind of fault.
 record NodeFaults(SoakRun run, SharedCluster cluster, Random random) {

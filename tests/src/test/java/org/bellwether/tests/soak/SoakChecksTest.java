@@ -16,7 +16,7 @@ import org.bellwether.etcd.proto.KeyValue;
 import org.bellwether.etcd.proto.KeyValueEvent;
 import org.bellwether.etcd.proto.RangeResponse;
 import org.bellwether.etcd.proto.WatchResponse;
-import org.bellwether.tests.harness.Await;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import redis.clients.jedis.resps.Tuple;

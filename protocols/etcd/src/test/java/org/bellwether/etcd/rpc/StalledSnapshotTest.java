@@ -10,7 +10,7 @@ import java.util.Random;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.etcd.EtcdCluster;
-import org.bellwether.node.LocalCluster;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ class StalledSnapshotTest {
             assertEquals('H', client.getInputStream().read());
 
             assertEquals(1, connectionsAfter(Duration.ofMinutes(2), cluster));
-            LocalCluster.await("the end of the connection",
+            Await.eagerly("the end of the connection",
                     () -> connectionsAfter(Duration.ofMinutes(6), cluster) == 0);
         }
     }

@@ -1,7 +1,6 @@
 package org.bellwether.node.state;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -30,6 +29,7 @@ import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.MarkerChecksum;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ class DivergenceTest {
     }
 
     private static void awaitEqualTables(LocalCluster cluster) {
-        await("equal tables on every node",
+        Await.eagerly("equal tables on every node",
                 () -> cluster.nodes().stream().map(RunningNode::metadata)
                         .distinct().count() == 1);
     }
@@ -84,7 +84,7 @@ class DivergenceTest {
             awaitEqualTables(cluster);
             wrong.addWrongRow();
             write(cluster.leader(), 50, 1);
-            await("a repair", () -> !wrong.events(Kind.STATE_REPAIRED).isEmpty());
+            Await.eagerly("a repair", () -> !wrong.events(Kind.STATE_REPAIRED).isEmpty());
             assertEquals(51, keysArchived.join());
             var found = wrong.events(Kind.STATE_DIVERGED).getFirst();
             assertEquals(wrong.self.id(), found.node());
@@ -96,7 +96,7 @@ class DivergenceTest {
             write(cluster.leader(), 51, 20);
             awaitEqualTables(cluster);
             assertEquals(50, wrong.metadata().keys());
-            await("reads to succeed again",
+            Await.eagerly("reads to succeed again",
                     () -> read(wrong, Consistency.LOCAL) instanceof Outcome.Applied);
         }
     }
@@ -110,7 +110,7 @@ class DivergenceTest {
             wrong.addWrongRow();
             var writer = cluster.replica();
             write(writer, 50, 1);
-            await("a repair", () -> !wrong.events(Kind.STATE_REPAIRED).isEmpty());
+            Await.eagerly("a repair", () -> !wrong.events(Kind.STATE_REPAIRED).isEmpty());
             assertNotEquals(wrong, cluster.leader());
             write(writer, 51, 20);
             awaitEqualTables(cluster);
@@ -153,15 +153,15 @@ class DivergenceTest {
                         : Optional.of(new PeerMessage.Report(report.versionMax(), reported.get()));
             };
             write(wrong, 50, 1);
-            await("the voter that reported first to be silent",
+            Await.eagerly("the voter that reported first to be silent",
                     () -> reported.get() != null && silence(wrong, first)
                             .compareTo(
                                     ClusterConfig.DEFAULT.electionTimeout().multipliedBy(2)) > 0);
             delayed.set(false);
-            await("the other voter to lead", () -> last.view().leads());
+            Await.eagerly("the other voter to lead", () -> last.view().leads());
             first.transport.sendFilter = Optional::of;
             last.transport.sendFilter = Optional::of;
-            await("a repair", () -> !wrong.events(Kind.STATE_REPAIRED).isEmpty());
+            Await.eagerly("a repair", () -> !wrong.events(Kind.STATE_REPAIRED).isEmpty());
         }
     }
 
@@ -190,7 +190,7 @@ class DivergenceTest {
             wrong.addWrongRow();
             try {
                 write(cluster.replica(), 50, 1);
-                await("another leader", () -> !wrong.view().leads());
+                Await.eagerly("another leader", () -> !wrong.view().leads());
                 for (var consistency : List.of(Consistency.LOCAL, Consistency.LINEARIZABLE,
                         new Consistency.AtLeast(Revision.NONE))) {
                     var refused = assertInstanceOf(Outcome.Overloaded.class,
@@ -206,7 +206,7 @@ class DivergenceTest {
                 archived.complete(null);
             }
             awaitEqualTables(cluster);
-            await("reads to succeed again",
+            Await.eagerly("reads to succeed again",
                     () -> read(wrong, Consistency.LOCAL) instanceof Outcome.Applied);
         }
     }
@@ -219,13 +219,13 @@ class DivergenceTest {
             long before = cluster.leader().metadata().appliedIndex();
             write(cluster.leader(), 49, 1);
             // So the leader has a right checksum of this node, from before the restart.
-            await("a marker", () -> wrong.metadata().appliedIndex() >= before + 2);
+            Await.eagerly("a marker", () -> wrong.metadata().appliedIndex() >= before + 2);
             awaitEqualTables(cluster);
             wrong.addWrongRow();
             wrong.flush();
             wrong.stop();
             var again = cluster.start(wrong.self);
-            await("a repair", () -> !again.events(Kind.STATE_REPAIRED).isEmpty());
+            Await.eagerly("a repair", () -> !again.events(Kind.STATE_REPAIRED).isEmpty());
             awaitEqualTables(cluster);
             assertEquals(50, again.metadata().keys());
         }
@@ -239,10 +239,10 @@ class DivergenceTest {
             awaitEqualTables(cluster);
             wrong.addWrongRow();
             write(cluster.leader(), 50, 1);
-            await("an alarm",
+            Await.eagerly("an alarm",
                     () -> !cluster.leader().events(Kind.STATE_UNDECIDED).isEmpty());
             for (var node : cluster.nodes()) {
-                await("a warning", () -> node.store.cluster().join().warnings().stream()
+                Await.eagerly("a warning", () -> node.store.cluster().join().warnings().stream()
                         .anyMatch(warning -> warning.contains("no majority agrees")));
                 assertTrue(node.events(Kind.STATE_DIVERGED).isEmpty());
             }

@@ -26,6 +26,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
 import org.bellwether.node.LocalCluster;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,7 +94,7 @@ class EvictionTest {
     }
 
     private void awaitRoom() {
-        LocalCluster.await("the keys fit",
+        Await.eagerly("the keys fit",
                 () -> count(0, new Read.Size()) + count(1, new Read.Size()) <= ROOM);
     }
 
@@ -168,7 +169,7 @@ class EvictionTest {
         var keys = keys("kept:", 300);
         put(0, keys, Expiry.NEVER);
         limit(policy);
-        LocalCluster.await("a write is refused", this::isRefused);
+        Await.eagerly("a write is refused", this::isRefused);
         assertEquals(300, present(keys));
         assertInstanceOf(Outcome.Applied.class,
                 write(new Command.Rename(keys.getFirst(), Bytes.utf8("renamed"), true)));
@@ -193,7 +194,7 @@ class EvictionTest {
         assertEquals(keys.size(), present(keys));
 
         write(new Command.Put(Bytes.utf8("second"), value)).orThrow();
-        LocalCluster.await("the second value counts", this::isRefused);
+        Await.eagerly("the second value counts", this::isRefused);
     }
 
     @Test
@@ -204,7 +205,7 @@ class EvictionTest {
         put(0, keys("first:", 150), Expiry.NEVER);
         var former = cluster.leader();
         assertInstanceOf(Outcome.Applied.class, write(new Command.Transfer(null)));
-        LocalCluster.await("another node leads", () -> !former.view().leads());
+        Await.eagerly("another node leads", () -> !former.view().leads());
         put(0, keys("second:", 150), Expiry.NEVER);
         awaitRoom();
         assertEquals(150, present(keys("second:", 150)));
@@ -221,7 +222,7 @@ class EvictionTest {
                 .stream().<Command.Single>map(
                         key -> new Command.Put(key, VALUE, Expiry.after(Duration.ofHours(1))))
                 .toList())).orThrow();
-        LocalCluster.await("the keys fit", () -> count(0, new Read.Size()) <= 7_200);
+        Await.eagerly("the keys fit", () -> count(0, new Read.Size()) <= 7_200);
         assertTrue(present(sessions) > 5_600);
     }
 }

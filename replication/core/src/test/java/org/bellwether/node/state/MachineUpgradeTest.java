@@ -1,7 +1,6 @@
 package org.bellwether.node.state;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,6 +20,7 @@ import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.ScriptExecutionTest;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +49,7 @@ public class MachineUpgradeTest {
     }
 
     public static void awaitVersion(LocalCluster cluster, int version) {
-        await("version " + version + " on every node", () -> cluster.nodes().stream()
+        Await.eagerly("version " + version + " on every node", () -> cluster.nodes().stream()
                 .allMatch(node -> node.metadata().version() == version));
     }
 
@@ -57,7 +57,7 @@ public class MachineUpgradeTest {
     public static void awaitMarkers(LocalCluster cluster) {
         var leader = cluster.leader();
         long from = leader.metadata().appliedIndex();
-        await("a few markers", () -> {
+        Await.eagerly("a few markers", () -> {
             put(leader, 3);
             return leader.metadata().appliedIndex() > from + 20;
         });
@@ -93,7 +93,7 @@ public class MachineUpgradeTest {
             restart(cluster, cluster.nodes().getLast());
 
             assertInstanceOf(Outcome.NotLeader.class, upgrade(cluster.replica()));
-            await("the upgrade", () -> upgrade(cluster.leader()) instanceof Outcome.Applied);
+            Await.eagerly("the upgrade", () -> upgrade(cluster.leader()) instanceof Outcome.Applied);
             awaitVersion(cluster, RulesVersion.NEWEST + 1);
             var raised = cluster.leader().events(Kind.STATE_MACHINE_RAISED).getLast();
             assertTrue(raised.text().contains("version " + (RulesVersion.NEWEST + 1)),
@@ -137,7 +137,7 @@ public class MachineUpgradeTest {
             put(cluster.leader(), 0);
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             restart(cluster, cluster.leader());
-            await("the announcement", () -> upgradeAt(cluster) > 0);
+            Await.eagerly("the announcement", () -> upgradeAt(cluster) > 0);
             cluster.machineVersion = RulesVersion.NEWEST;
             restart(cluster, cluster.leader());
 
@@ -147,7 +147,7 @@ public class MachineUpgradeTest {
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             cluster.start(node.self);
             long almostADay = cluster.wallMillis() + Duration.ofHours(23).toMillis();
-            await("another announcement", () -> upgradeAt(cluster) > almostADay);
+            Await.eagerly("another announcement", () -> upgradeAt(cluster) > almostADay);
             assertEquals(RulesVersion.NEWEST, cluster.leader().metadata().version());
         }
     }
@@ -175,7 +175,7 @@ public class MachineUpgradeTest {
     }
 
     private static void awaitNodesWithFinalizationTime(LocalCluster cluster, int count) {
-        await(count + " nodes with a finalization time", () -> cluster.nodes().stream()
+        Await.eagerly(count + " nodes with a finalization time", () -> cluster.nodes().stream()
                 .filter(node -> node.store.cluster().join().rules().upgradeAt() != null)
                 .count() == count);
     }
@@ -187,7 +187,7 @@ public class MachineUpgradeTest {
             cluster.machineVersion = RulesVersion.NEWEST + 1;
             for (var node : cluster.nodes())
                 restart(cluster, node);
-            await("the announcement", () -> upgradeAt(cluster) > 0);
+            Await.eagerly("the announcement", () -> upgradeAt(cluster) > 0);
             var stopped = cluster.replica();
             stopped.stop();
             put(cluster.leader(), 1);
@@ -229,7 +229,7 @@ public class MachineUpgradeTest {
                 return output;
             });
 
-            await("the upgrade", () -> {
+            Await.eagerly("the upgrade", () -> {
                 ScriptExecutionTest.send(node, "slow").join();
                 return node.metadata().version() > RulesVersion.NEWEST;
             });

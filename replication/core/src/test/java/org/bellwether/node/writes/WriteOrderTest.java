@@ -1,6 +1,5 @@
 package org.bellwether.node.writes;
 
-import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -25,6 +24,7 @@ import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Message;
+import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -140,14 +140,14 @@ class WriteOrderTest {
                 return isTimeoutNow ? Optional.empty() : Optional.of(message);
             };
             var transfer = former.store.write(new Command.Transfer(next.self.id()), TIMEOUT);
-            await("the transfer", () -> timeoutNow.get() != null);
+            Await.eagerly("the transfer", () -> timeoutNow.get() != null);
             var sent = new AtomicBoolean();
             writer.transport.sendFilter = message -> {
                 if (message instanceof PeerMessage.Forward) sent.set(true);
                 return Optional.of(message);
             };
             var first = writer.store.write(new Command.Put(KEY, Bytes.utf8("first")), TIMEOUT);
-            await("the first write to be forwarded", sent::get);
+            Await.eagerly("the first write to be forwarded", sent::get);
 
             former.transport.sendFilter = Optional::of;
             var resumed = new CountDownLatch(1);
@@ -156,7 +156,7 @@ class WriteOrderTest {
                 former.transport.flush();
                 awaitOpen(resumed);
             });
-            await("another leader", () -> {
+            Await.eagerly("another leader", () -> {
                 var known = writer.view().leader();
                 return known != null && known.id().equals(next.self.id());
             });
@@ -169,7 +169,7 @@ class WriteOrderTest {
                     heartbeats.incrementAndGet();
                 return Optional.of(message);
             };
-            await("some heartbeats", () -> heartbeats.get() > 10);
+            Await.eagerly("some heartbeats", () -> heartbeats.get() > 10);
             resumed.countDown();
             var before = assertInstanceOf(Outcome.Applied.class, first.join()).at();
             var after = assertInstanceOf(Outcome.Applied.class, second.join()).at();
@@ -202,7 +202,7 @@ class WriteOrderTest {
                 return isFirst ? Optional.empty() : Optional.of(message);
             };
             var old = writer.store.write(new Command.Put(KEY, Bytes.utf8("old")), TIMEOUT);
-            await("the write to be on its way", () -> late.get() != null);
+            Await.eagerly("the write to be on its way", () -> late.get() != null);
             transfer(former, next);
             assertInstanceOf(Outcome.Applied.class, put(writer, "new"));
             assertInstanceOf(Outcome.Applied.class, old.join());
@@ -213,11 +213,11 @@ class WriteOrderTest {
                 return Optional.of(message);
             };
             deliver(late.get(), writer, former);
-            await("an answer to it", () -> answers.get() == 1);
+            Await.eagerly("an answer to it", () -> answers.get() == 1);
             assertHolds("new", writer);
             transfer(next, former);
             deliver(late.get(), writer, former);
-            await("an answer in the next term", () -> answers.get() == 2);
+            Await.eagerly("an answer in the next term", () -> answers.get() == 2);
             assertHolds("new", writer);
         }
     }

@@ -17,8 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
@@ -28,6 +26,7 @@ import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TestCommits;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,9 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// More data than fits into memory, faster than it can be written, and on a disk that fails.
 @Timeout(300)
 class OverloadTest {
-    private static final Duration HANGING = Duration.ofSeconds(60);
-    /// Between two checks of a condition, so that they leave the processor to RocksDB.
-    private static final long POLL_NANOS = 100_000;
     /// A small row cache keeps the buffers of commits small, too.
     private static final RocksConfig SMALL = KilledWriter.small().withRowBytes(64 << 10);
     /// About 10 MB in rows of 1,000 bytes, several times the memory that [#SMALL] allows.
@@ -72,7 +68,7 @@ class OverloadTest {
             while (!storage.isCongested()) {
                 index++;
                 TestCommits.commit(storage, put(index, 8_000), index, new Revision(index));
-                await(() -> storage.database().backlogBytes() < SMALL.memtableBytes() / 2);
+                Await.eagerly("a small backlog", () -> storage.database().backlogBytes() < SMALL.memtableBytes() / 2);
             }
             assertTrue(index * 8_000 >= SMALL.memtableBytes() * (SMALL.memtablesMax() - 1));
             assertTrue(index * 8_000 <= SMALL.memtableBytes() * (SMALL.memtablesMax() + 3));
@@ -82,7 +78,7 @@ class OverloadTest {
             }
             assertTrue(storage.isCongested());
             storage.database().db().continueBackgroundWork();
-            await(() -> !storage.isCongested());
+            Await.eagerly("the end of the congestion", () -> !storage.isCongested());
             assertEquals(index, storage.metadata().keys());
             assertEquals(index, BatchReplay.contents(storage).size());
         }
@@ -103,7 +99,7 @@ class OverloadTest {
             long applied = storage.appliedIndex();
             assertEquals(applied, storage.metadata().keys(), "the refused commit changed nothing");
             storage.database().db().continueBackgroundWork();
-            await(() -> !storage.isCongested());
+            Await.eagerly("the end of the congestion", () -> !storage.isCongested());
             TestCommits.commit(storage, put(applied + 1, 10), applied + 1,
                     new Revision(applied + 1));
             assertEquals(applied + 1, BatchReplay.flush(storage));
@@ -117,7 +113,7 @@ class OverloadTest {
             Folders.delete(temp.resolve("tables")
                     .resolve(FolderTest.states(temp.resolve("tables")).getFirst()));
             // Enough for an automatic flush, whose error is not returned by any call.
-            await(() -> {
+            Await.eagerly("the failure", () -> {
                 try {
                     if (storage.isCongested()) return false;
                     long next = storage.appliedIndex() + 1;
@@ -137,7 +133,7 @@ class OverloadTest {
 
     private static void fill(RocksStorage storage) {
         for (int i = 1; i <= KEYS; i++) {
-            await(() -> !storage.isCongested());
+            Await.eagerly("the end of the congestion", () -> !storage.isCongested());
             TestCommits.commit(storage, put(i, 1_000), i, new Revision(i));
         }
         BatchReplay.flush(storage);
@@ -206,15 +202,6 @@ class OverloadTest {
         assertTrue(failed.getCause() instanceof IllegalStateException, failed::toString);
     }
 
-    private static void await(BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > HANGING.toNanos())
-                throw new AssertionError("waited in vain");
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-    }
-
     /// Every disk counts as slow.
     @Test
     void missingRowIsLoadedByAnotherThread() throws Exception {
@@ -257,7 +244,7 @@ class OverloadTest {
             for (int i = 0; i < 3; i++)
                 assertNull(storage.get(Bytes.utf8("absent " + i)));
             assertTrue(storage.isSlow());
-            await(() -> {
+            Await.eagerly("a load", () -> {
                 var there = new CompletableFuture<Boolean>();
                 storage.load(() -> List.of(absent), () -> there.complete(true));
                 there.join();

@@ -3,13 +3,13 @@ package org.bellwether.storage.rocksdb;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.TestCommits;
+import org.bellwether.testing.Await;
 
 /// Large rows that cannot be compressed, written and deleted as a node would: it waits while the storage is congested.
 final class StoredJobs {
@@ -46,12 +46,11 @@ final class StoredJobs {
     }
 
     void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) throw new AssertionError("waited in vain for " + what);
+        Await.until(what, () -> {
+            if (condition.getAsBoolean()) return true;
             storage.reclaimSpace();
-            LockSupport.parkNanos(5_000_000);
-        }
+            return false;
+        });
     }
 
     /// Waits until the files are not much larger than this number of jobs.

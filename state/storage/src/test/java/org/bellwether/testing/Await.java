@@ -1,4 +1,4 @@
-package org.bellwether.tests.harness;
+package org.bellwether.testing;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -13,6 +13,7 @@ public final class Await {
     /// Doubled after each look, because most conditions are true within milliseconds.
     private static final Duration FIRST_INTERVAL = Duration.ofMillis(1);
     private static final Duration INTERVAL_MAX = Duration.ofMillis(32);
+    private static final Duration EAGER_INTERVAL = Duration.ofNanos(100_000);
 
     private Await() {}
 
@@ -21,13 +22,23 @@ public final class Await {
     }
 
     public static void within(Duration timeout, Supplier<String> what, BooleanSupplier condition) {
+        poll(timeout, INTERVAL_MAX, what, condition);
+    }
+
+    /// Polls without backing off, for a cheap condition that may hold only briefly.
+    public static void eagerly(String what, BooleanSupplier condition) {
+        poll(TIMEOUT, EAGER_INTERVAL, () -> what, condition);
+    }
+
+    private static void poll(Duration timeout, Duration intervalMax, Supplier<String> what,
+            BooleanSupplier condition) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        long interval = FIRST_INTERVAL.toNanos();
+        long interval = Math.min(FIRST_INTERVAL.toNanos(), intervalMax.toNanos());
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline)
                 throw new AssertionError("timed out waiting for " + what.get());
             LockSupport.parkNanos(interval);
-            interval = Math.min(2 * interval, INTERVAL_MAX.toNanos());
+            interval = Math.min(2 * interval, intervalMax.toNanos());
         }
     }
 
