@@ -57,7 +57,7 @@ final class SimulatedNode {
     private Placement placement = Placement.NONE;
 
     /// Shared by all nodes of a run.
-    record Environment(World world, SimulatedNetwork network, Invariants invariants, Wiring wiring,
+    record Environment(World world, SimulatedNetwork network, Invariants invariants, ProcessWiring wiring,
             ClusterConfig config, MaintenanceConfig maintenance, Limits limits, LogConfig logConfig,
             BinaryVersions versions, Supplier<NodeId> ids) {}
 

@@ -12,12 +12,10 @@ import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
 import org.bellwether.node.NodeParts;
-import org.bellwether.node.ReplaceableParts;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
-import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
@@ -67,7 +65,7 @@ final class SimulatedProcess {
         diskThread = new DiskThread(world, chance.split(), host.disks.log(), loop);
         background = new DiskThread(world, chance.split(), host.disks.tables(), loop);
         transport = new SimulatedTransport(environment.network(), loop, invariants, index);
-        var log = wiring.logs().around(index, new ObservedLog(index,
+        var log = wiring.wrapLog(index, new ObservedLog(index,
                 new SegmentedLog(host.disks.log(), environment.logConfig(), start.identity),
                 invariants, world));
         corruptible = new CorruptibleStorage(start.tables, () -> {
@@ -75,7 +73,7 @@ final class SimulatedProcess {
             world.counts().count(FaultCounts.Kind.CORRUPTED_TABLES);
             invariants.corrupted(index);
         });
-        var observed = wiring.storages().around(index,
+        var observed = wiring.wrapStorage(index,
                 new ObservedStorage(index, corruptible, invariants, world));
         var dice = chance.split();
         storage = new SlowStorage(observed, world, chance.split(), loop);
@@ -91,10 +89,7 @@ final class SimulatedProcess {
                         storage),
                 transport, listeners.onHalt, (_, _) -> "nowhere",
                 LegacyRules.ALL,
-                new ReplaceableParts(wiring.raftFactory(), wiring.checksumQuorums().get(),
-                        wiring.leases().get(), wiring.orders().get(), wiring.safeguards().get(),
-                        wiring.redelivery(), wiring.voters(), SimulationPlan.slicing(dice),
-                        stopNode -> new InvariantChecks(!wiring.blind(), stopNode))));
+                wiring.newParts(dice)));
     }
 
     void start() {

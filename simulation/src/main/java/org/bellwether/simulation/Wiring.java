@@ -7,6 +7,8 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.RaftFactory;
+import org.bellwether.node.ReplaceableParts;
+import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.redelivery.RedeliveryRules;
@@ -41,7 +43,7 @@ public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQ
         PerNode<Storage> storages,
         @Nullable Scenario scenario, boolean blind, @Nullable ScriptLanguage language,
         RedeliveryRules redelivery, VoterRules voters,
-        Function<RequestOrder.Host, RequestOrder> requestOrders) {
+        Function<RequestOrder.Host, RequestOrder> requestOrders) implements ProcessWiring {
     public static final Wiring REAL = new Wiring(RaftFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
             WriteOrder::new, WriteSafeguards::new, (_, log) -> log, (_, storage) -> storage,
@@ -131,7 +133,23 @@ public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQ
                 scenario, blind, language, redelivery, voters, requestOrders);
     }
 
-    ProgramRunner newScriptRunner(KeyValueStore node) {
+    @Override
+    public LogStore wrapLog(int node, LogStore real) {
+        return logs.around(node, real);
+    }
+
+    @Override
+    public Storage wrapStorage(int node, Storage real) {
+        return storages.around(node, real);
+    }
+
+    @Override
+    public ReplaceableParts newParts(Chance chance) {
+        return new ReplaceableParts(raftFactory, checksumQuorums.get(), leases.get(), orders.get(), safeguards.get(), redelivery, voters, SimulationPlan.slicing(chance), stopNode -> new InvariantChecks(!blind, stopNode));
+    }
+
+    @Override
+    public ProgramRunner newScriptRunner(KeyValueStore node) {
         return PipelineRequests.runnerBefore(JobScripts
                 .before(language == null ? CommandScripts::run : language.newRunner(node)));
     }

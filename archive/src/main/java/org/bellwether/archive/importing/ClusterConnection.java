@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.bellwether.archive.resp.Endpoint;
@@ -99,7 +100,7 @@ final class ClusterConnection implements AutoCloseable {
         return require("INFO", node -> {
             // Lets the node catch up, whatever consistency its reads have.
             node.call("IMPORT", "STATE");
-            return RedisSource.keyCounts(node);
+            return keyCounts(node);
         });
     }
 
@@ -187,5 +188,17 @@ final class ClusterConnection implements AutoCloseable {
     public void close() {
         if (socket != null) socket.close();
         socket = null;
+    }
+
+    /// Returns the number of keys in each database of a server that has any.
+    static Map<Integer, Long> keyCounts(RespSocket server) throws IOException {
+        var counts = new TreeMap<Integer, Long>();
+        server.info("keyspace").forEach((name, figures) -> {
+            if (name.matches("db[0-9]{1,9}") && figures.matches("keys=[0-9]{1,18},.*")) {
+                counts.put(Integer.valueOf(name.substring(2)),
+                        Long.valueOf(figures.substring("keys=".length(), figures.indexOf(','))));
+            }
+        });
+        return counts;
     }
 }

@@ -43,7 +43,7 @@ final class KeyPages {
     }
 
     static void ofServer(RespSocket server, Receiver<IOException> receiver) throws IOException {
-        for (int database : RedisSource.keyCounts(server).keySet()) {
+        for (int database : ClusterConnection.keyCounts(server).keySet()) {
             var page = Page.BEFORE_FIRST;
             do {
                 page = page.next(server, database, KEYS);

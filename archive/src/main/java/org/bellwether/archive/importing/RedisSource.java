@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import javax.net.ssl.SSLException;
 import org.bellwether.api.Address;
@@ -297,24 +296,12 @@ public final class RedisSource {
         return primaries;
     }
 
-    /// Returns the number of keys in each database of a server that has any.
-    static Map<Integer, Long> keyCounts(RespSocket server) throws IOException {
-        var counts = new TreeMap<Integer, Long>();
-        server.info("keyspace").forEach((name, figures) -> {
-            if (name.matches("db[0-9]{1,9}") && figures.matches("keys=[0-9]{1,18},.*")) {
-                counts.put(Integer.valueOf(name.substring(2)),
-                        Long.valueOf(figures.substring("keys=".length(), figures.indexOf(','))));
-            }
-        });
-        return counts;
-    }
-
     /// Returns the number of keys in all shards.
     long keyCount() {
         long count = 0;
         for (var shard : shards) {
             try (var socket = shard.connect()) {
-                for (long each : keyCounts(socket).values())
+                for (long each : ClusterConnection.keyCounts(socket).values())
                     count += each;
             } catch (IOException failed) {
                 throw ImportException.unavailable("cannot use " + shard, failed);

@@ -104,7 +104,7 @@ final class ScanFeed implements ShardFeed {
 
     private ReplicationInfo requireHistoryAfterGap(RespSocket source, SourceHistory history)
             throws IOException {
-        if (!history.isKnown() && !shard.isOfCluster() && RedisSource.keyCounts(source).isEmpty()
+        if (!history.isKnown() && !shard.isOfCluster() && ClusterConnection.keyCounts(source).isEmpty()
                 && !run.writer.state().positions().isEmpty() && !run.keyCounts().isEmpty())
             throw shard.otherHistory();
         return shard.requireHistory(source, history);

@@ -16,7 +16,7 @@ import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.memory.MemoryUse;

@@ -1,6 +1,5 @@
 package org.bellwether.server.rules;
 
-import org.bellwether.transport.BadFrameException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +20,10 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.PopRelease;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.BadFrameException;
 
 /// Records the log of version 7: transactions whose commands share a revision, and the elements
 /// that scripts take from queues. It also records [Version7Encodings], and the requests of

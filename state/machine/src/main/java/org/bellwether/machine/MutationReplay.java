@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.KeyMutator;
 import org.bellwether.machine.mutation.Mutation;

@@ -11,7 +11,7 @@ import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangeNotifier;
-import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.storage.CommitMetadata;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +61,7 @@ class ChangeReporterTest {
                 Versioned.NEVER);
         for (int i = 1; i <= count; i++)
             notifier.add(KeyChange.Kind.OVERWRITTEN,
-                    new ChangedKeyspace.Location(0, Bytes.utf8("k")), new Revision(i), row);
+                    new Location(0, Bytes.utf8("k")), new Revision(i), row);
         return notifier;
     }
 

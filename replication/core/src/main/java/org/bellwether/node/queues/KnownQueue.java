@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.jobs.RedeliveryScope;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;

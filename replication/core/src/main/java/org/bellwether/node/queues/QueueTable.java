@@ -13,7 +13,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;

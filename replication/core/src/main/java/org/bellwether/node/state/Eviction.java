@@ -10,7 +10,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;

@@ -12,7 +12,7 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
 import org.bellwether.jobs.RedeliveryScope;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.jspecify.annotations.Nullable;
 

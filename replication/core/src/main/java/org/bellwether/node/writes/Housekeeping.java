@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.Layers;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.node.membership.LeaderTerm;

@@ -55,8 +55,10 @@ final class LeaderWrites implements WriteRole {
 
     /// Returns the maker for the rules in effect.
     EntryMaker entryMaker() {
-        if (!execution().isActive() && parts.machine().version() >= RulesVersion.V5)
-            maker = new WriteExecutor(parts, stages, leases.startTimers(), raft, term);
+        if (!execution().isActive() && parts.machine().version() >= RulesVersion.V5) {
+            var timers = leases.startTimers(parts.loop()::nanoTime, parts.platform().wallMillis());
+            maker = new WriteExecutor(parts, stages, timers, raft, term);
+        }
         return maker;
     }
 

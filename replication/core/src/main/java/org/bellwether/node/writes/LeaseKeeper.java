@@ -1,12 +1,14 @@
 package org.bellwether.node.writes;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Raft;
@@ -25,8 +27,9 @@ final class LeaseKeeper {
     private static final int TIMES_PER_MESSAGE = 1_024;
     private static final long NO_TERM = 0;
 
-    private final WriteParts parts;
-    private final Writes writes;
+    private final Machine machine;
+    private final LeaseSafeguards safeguards;
+    private final BiConsumer<LeaseEdit.End, Runnable> submit;
     private final NodeId self;
     private final NodeContext context;
     /// The term whose leadership this node is giving up.
@@ -36,21 +39,22 @@ final class LeaseKeeper {
     /// Null unless this node executes writes as the leader.
     private @Nullable LeaseTimers timers;
 
-    LeaseKeeper(WriteParts parts, Writes writes) {
-        this.parts = parts;
-        this.writes = writes;
-        this.self = parts.settings().self();
-        this.context = parts.context();
-        parts.machine().onLease(id -> {
+    /// @param submit adds the write that ends a lease, and runs the task once it is answered
+    LeaseKeeper(NodeId self, NodeContext context, Machine machine, LeaseSafeguards safeguards,
+            BiConsumer<LeaseEdit.End, Runnable> submit) {
+        this.self = self;
+        this.context = context;
+        this.machine = machine;
+        this.safeguards = safeguards;
+        this.submit = submit;
+        machine.onLease(id -> {
             if (timers != null) timers.changed(id);
         });
     }
 
-    LeaseTimers startTimers() {
-        LongSupplier nanos = parts.loop()::nanoTime;
-        var millis = parts.safeguards().confirmingMillis(nanos, parts.platform().wallMillis());
-        timers = new LeaseTimers(parts.machine(), new LeaseClock(nanos, millis),
-                parts.safeguards());
+    LeaseTimers startTimers(LongSupplier nanos, LongSupplier wallMillis) {
+        var millis = safeguards.confirmingMillis(nanos, wallMillis);
+        timers = new LeaseTimers(machine, new LeaseClock(nanos, millis), safeguards);
         return timers;
     }
 
@@ -62,8 +66,7 @@ final class LeaseKeeper {
 
     /// Adds a write for each lease whose time is over.
     void endOverdue() {
-        var timeout = Duration.ofMillis(parts.limits().timeoutMillisMax());
-        if (timers != null) timers.onTick((end, answered) -> writes.addOwn(end, timeout, answered));
+        if (timers != null) timers.onTick(submit);
     }
 
     /// Called after each event that Raft has handled.
@@ -78,7 +81,7 @@ final class LeaseKeeper {
     /// Drops the timers. After an unplanned election their times are not handed over, because
     /// holders could not renew before it.
     void steppedDown(Raft raft) {
-        if (timers != null && endingTerm != NO_TERM && parts.machine().version() >= RulesVersion.V6
+        if (timers != null && endingTerm != NO_TERM && machine.version() >= RulesVersion.V6
                 && context.tablesAreTrusted())
             handOver(raft, timers.timesLeft());
         timers = null;
@@ -95,7 +98,7 @@ final class LeaseKeeper {
     }
 
     void received(PeerMessage.LeaseTimes message) {
-        if (!parts.safeguards().inheritsLeaseTimes()) return;
+        if (!safeguards.inheritsLeaseTimes()) return;
         if (message.term() > receivedTerm) {
             receivedTerm = message.term();
             received = new ArrayList<>();
@@ -110,11 +113,11 @@ final class LeaseKeeper {
 
     /// Passes the received times on if this node has won the election, and drops them if it has
     /// not.
-    void onTick(Raft raft, WriteRole role) {
+    void onTick(Raft raft, BooleanSupplier acceptsWrites) {
         if (received.isEmpty() || raft.term() <= receivedTerm) return;
         if (raft.term() == receivedTerm + 1) {
             // A leader accepts writes once it has applied the entries of earlier terms.
-            if (timers != null && role instanceof LeaderWrites leader && leader.acceptsWrites())
+            if (timers != null && acceptsWrites.getAsBoolean())
                 timers.inherit(received);
             else if (raft.leads() || raft.leader() == null) return;
         }

@@ -39,7 +39,7 @@ final class LeaseTimers {
 
     private final Machine machine;
     private final LeaseClock clock;
-    private final WriteSafeguards safeguards;
+    private final LeaseSafeguards safeguards;
     private final Map<Long, Timer> timers = new HashMap<>();
     /// The timers that run.
     private final NavigableSet<Timer> byDeadline = new TreeSet<>(
@@ -74,7 +74,7 @@ final class LeaseTimers {
 
     private record InheritedTime(long id, long serial, long deadlineMicros) {}
 
-    LeaseTimers(Machine machine, LeaseClock clock, WriteSafeguards safeguards) {
+    LeaseTimers(Machine machine, LeaseClock clock, LeaseSafeguards safeguards) {
         this.machine = machine;
         this.clock = clock;
         this.safeguards = safeguards;

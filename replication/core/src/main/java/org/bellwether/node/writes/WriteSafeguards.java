@@ -1,7 +1,6 @@
 package org.bellwether.node.writes;
 
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
@@ -14,7 +13,7 @@ import org.bellwether.storage.Storage;
 /// The rules that keep clients from seeing a leader's [Layers] unless they are committed, leases
 /// from ending early, and writes from running twice. It is not final,
 /// so that the simulation can plant a bug in each.
-public class WriteSafeguards {
+public class WriteSafeguards extends LeaseSafeguards {
     /// Returns the layers with which a leader begins its term. Those of an earlier term may belong
     /// to entries that another leader has truncated.
     public Layers firstLayers(Machine machine, Storage tables) {
@@ -25,22 +24,6 @@ public class WriteSafeguards {
     /// refusal shows the layers too.
     public boolean awaitsCommit(Outcome outcome) {
         return true;
-    }
-
-    /// Returns the time that a new leader gives a lease: all of it, because it does not know when the
-    /// last renewal was.
-    public long inheritedMillis(long ttlMillis) {
-        return ttlMillis;
-    }
-
-    /// Whether a new leader shortens that time to what its predecessor reports; see [LeaseKeeper].
-    public boolean inheritsLeaseTimes() {
-        return true;
-    }
-
-    /// Returns the clock that tells a stall from a jump of the monotonic clock; see [LeaseClock].
-    public LongSupplier confirmingMillis(LongSupplier monotonicNanos, LongSupplier wallMillis) {
-        return wallMillis;
     }
 
     /// Whether this write must stay out of the entries of version 4, which have no receipts. A

@@ -57,7 +57,9 @@ public final class Writes {
         this.deadlines = new Deadlines(parts.loop(), parts.limits());
         this.sent = parts.sent();
         this.stages = new WriteStages(parts);
-        this.leases = new LeaseKeeper(parts, this);
+        var timeoutMax = Duration.ofMillis(parts.limits().timeoutMillisMax());
+        this.leases = new LeaseKeeper(parts.settings().self(), context, machine, parts.safeguards(),
+                (end, answered) -> addOwn(end, timeoutMax, answered));
         this.repair = new MembershipRepair(parts, this);
         this.role = new FollowerWrites(parts, stages);
     }
@@ -389,7 +391,7 @@ public final class Writes {
     }
 
     public void onTick(Raft raft) {
-        leases.onTick(raft, role);
+        leases.onTick(raft, () -> role instanceof LeaderWrites leader && leader.acceptsWrites());
         if (role instanceof LeaderWrites leader) leader.onTick();
     }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.jobs.RedeliveryScope;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;

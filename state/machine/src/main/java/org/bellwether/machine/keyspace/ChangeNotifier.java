@@ -11,7 +11,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.memory.HeapSizes;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;

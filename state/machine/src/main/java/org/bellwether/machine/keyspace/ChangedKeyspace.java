@@ -61,21 +61,6 @@ public final class ChangedKeyspace implements Keyspace {
         }
     }
 
-    /// A key of a database.
-    public record Location(int database, Bytes key) {
-        // The generated methods go through method handles, which are slow until they are compiled.
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Location that && database == that.database
-                    && key.equals(that.key);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * database + key.hashCode();
-        }
-    }
-
     /// Creates the keys for an entry with commands. Those have the effect of version 4 under all
     /// later rules.
     ///

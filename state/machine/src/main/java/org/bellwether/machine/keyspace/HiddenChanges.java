@@ -1,7 +1,5 @@
 package org.bellwether.machine.keyspace;
 
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
-
 /// Knows the changes of a key that its row does not show: an absent key came and went, or the
 /// key's database was swapped. `WATCH` must notice these too.
 ///

@@ -216,7 +216,7 @@ public record Histories(HistoryRoutes routes, HistoryExtents extents,
 
     /// Returns the histories under other settings. A prefix that is too wide for them narrows.
     Histories under(Settings settings, Revision now, Stamp time) {
-        var named = HistoryPlanner.allowedBy(settings);
+        var named = allowedBy(settings);
         // With nested prefixes, a narrowed route could outrank the one that has had its changes.
         var allowed = named.stream()
                 .filter(each -> named.stream().filter(each::startsWith).count() == 1).toList();
@@ -263,5 +263,13 @@ public record Histories(HistoryRoutes routes, HistoryExtents extents,
 
     Histories withUnrecorded(UnrecordedKeys keys) {
         return new Histories(routes, extents, keys, renewedMillis, compaction);
+    }
+
+    /// Returns the prefixes whose changes may be kept.
+    static List<Bytes> allowedBy(Settings settings) {
+        if (settings.get(Setting.HISTORY).equals("off")) return List.of();
+        return settings.get(Setting.HISTORY_PREFIXES).isEmpty()
+                ? List.of(Bytes.EMPTY)
+                : settings.list(Setting.HISTORY_PREFIXES).stream().map(Bytes::utf8).toList();
     }
 }

@@ -1,12 +1,10 @@
 package org.bellwether.machine.keyspace;
 
-import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.HistoryState;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Setting;
-import org.bellwether.api.Settings;
 import org.bellwether.machine.keyspace.KeySelector.Match;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
@@ -30,18 +28,10 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
 
     public record Beginning(KeySelector keys, RouteKind kind) {}
 
-    /// Returns the prefixes whose changes may be kept.
-    static List<Bytes> allowedBy(Settings settings) {
-        if (settings.get(Setting.HISTORY).equals("off")) return List.of();
-        return settings.get(Setting.HISTORY_PREFIXES).isEmpty()
-                ? List.of(Bytes.EMPTY)
-                : settings.list(Setting.HISTORY_PREFIXES).stream().map(Bytes::utf8).toList();
-    }
-
     /// Returns null if the settings forbid the history of a range.
     private @Nullable Bytes allowedPrefix(KeyRange range) {
         var prefix = range.prefix();
-        for (var allowed : allowedBy(catalog.settings()))
+        for (var allowed : Histories.allowedBy(catalog.settings()))
             if (prefix.startsWith(allowed)) return allowed;
         return null;
     }

@@ -116,7 +116,7 @@ public final class HistoryRetention {
         int surplus = histories.routes().watched() - LASTING_WATCHED;
         if (surplus <= 0) return List.of();
         List<Bytes> required = settings.get(Setting.HISTORY).equals("on")
-                ? HistoryPlanner.allowedBy(settings)
+                ? Histories.allowedBy(settings)
                 : List.of();
         return histories.routes().stored().stream()
                 .filter(route -> route.isWatched() && isIdle(histories.extent(route.history()))

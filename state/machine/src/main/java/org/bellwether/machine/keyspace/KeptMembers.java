@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.fields.PopId;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.tree.Work;
 
 /// The index of the sorted-set members among the [KeptPops], by queue and digest. A member returns

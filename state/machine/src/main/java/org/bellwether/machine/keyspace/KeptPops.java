@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.PopId;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.tree.Work;

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.jspecify.annotations.Nullable;
 
 /// Goes through the keys with some prefixes, in slices. Each slice may come from another view.

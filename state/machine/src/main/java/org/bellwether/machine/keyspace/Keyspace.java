@@ -58,7 +58,7 @@ public interface Keyspace {
 
     /// Removes the note of an earlier command and returns its content, if it is about this row of
     /// this key; otherwise null.
-    default @Nullable Object takeNote(ChangedKeyspace.Location key, Versioned row) {
+    default @Nullable Object takeNote(Location key, Versioned row) {
         return null;
     }
 
@@ -108,7 +108,7 @@ public interface Keyspace {
 
     /// Whether the key may have changed after a revision, although it looks as it did then. Only
     /// the keys of a write know their [HiddenChanges].
-    default boolean hasHiddenChange(ChangedKeyspace.Location key, Revision since) {
+    default boolean hasHiddenChange(Location key, Revision since) {
         return false;
     }
 }

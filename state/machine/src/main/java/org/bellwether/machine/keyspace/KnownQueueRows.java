@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 

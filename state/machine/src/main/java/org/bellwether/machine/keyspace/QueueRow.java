@@ -4,7 +4,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,6 @@
 package org.bellwether.machine.keyspace;
 
 import org.bellwether.api.Revision;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.storage.KeyHash;
 
 /// The [RemovedKeys] of the applied entries, in a hash table of a fixed size. Replicas keep it too,

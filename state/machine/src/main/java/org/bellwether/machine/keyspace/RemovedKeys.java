@@ -3,7 +3,6 @@ package org.bellwether.machine.keyspace;
 import java.util.HashMap;
 import java.util.Map;
 import org.bellwether.api.Revision;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 
 /// The keys that one entry has removed, each with the revision that had created it. They tell a
 /// watch of an absent key that the key came and went. After the commit, they enter the

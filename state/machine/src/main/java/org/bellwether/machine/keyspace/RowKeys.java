@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.UUID;
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of rows; see `docs/formats.md`. A key of space 0, where database 0 begins, is its own row key. All other rows

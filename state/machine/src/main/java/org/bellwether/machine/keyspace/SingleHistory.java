@@ -68,7 +68,7 @@ final class SingleHistory {
             return history.routes().isEmpty()
                     ? history
                     : of(HistoryRoutes.NONE, extent.losing(now));
-        var allowed = HistoryPlanner.allowedBy(settings);
+        var allowed = Histories.allowedBy(settings);
         var narrowed = new LinkedHashMap<Bytes, Route>();
         for (var each : history.routes().stored()) {
             var kept = each.keys().prefix();

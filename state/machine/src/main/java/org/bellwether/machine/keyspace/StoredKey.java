@@ -4,7 +4,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyStatistics.KeySize;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,6 @@ package org.bellwether.machine.keyspace;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 
 /// The elements that a pop has taken from one place of one queue.
 ///

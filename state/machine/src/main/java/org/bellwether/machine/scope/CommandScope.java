@@ -8,6 +8,7 @@ import org.bellwether.fields.PopId;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.KeyMutator;
 import org.bellwether.machine.mutation.Mutation;
@@ -90,7 +91,7 @@ public class CommandScope {
     /// See [TakeListener#onDelivery].
     public final void onDelivery(Bytes key, long entries) {
         if (staged.takes != null && entries > 0)
-            staged.takes.onDelivery(new ChangedKeyspace.Location(setting.database, key), entries);
+            staged.takes.onDelivery(new Location(setting.database, key), entries);
     }
 
     /// Lets [#keepPop] keep elements.
@@ -108,7 +109,7 @@ public class CommandScope {
 
     /// Keeps the elements that the command removes from an end of a list next; see [#keepsPopsOf].
     public final void keepPop(Bytes key, boolean isLeft, List<byte[]> elements) {
-        staged.keep(new Mutation.KeepPop(new ChangedKeyspace.Location(setting.database, key),
+        staged.keep(new Mutation.KeepPop(new Location(setting.database, key),
                 Objects.requireNonNull(staged.popId), isLeft, elements.size()), elements);
     }
 

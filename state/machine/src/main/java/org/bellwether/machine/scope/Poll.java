@@ -1,6 +1,6 @@
 package org.bellwether.machine.scope;
 
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.ValueType;
 
 /// Reports that a client has asked a key for a job, whether there was one or not.

@@ -2,7 +2,7 @@ package org.bellwether.machine.scope;
 
 import java.util.ArrayList;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;

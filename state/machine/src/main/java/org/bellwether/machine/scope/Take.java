@@ -1,6 +1,6 @@
 package org.bellwether.machine.scope;
 
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.ValueType;
 
 /// Reports that a write has taken elements from a list, a sorted set or a stream, as a worker does.
