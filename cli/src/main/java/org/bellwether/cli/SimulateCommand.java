@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import org.bellwether.cli.logging.LogbackSetup;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.simulation.FaultCounts;
 import org.bellwether.simulation.Report;
 import org.bellwether.simulation.Simulation;
 import org.bellwether.simulation.Wiring;
+import org.bellwether.simulation.world.FaultCounts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -273,8 +273,9 @@ class MembershipApiTest {
                 var answer = ask(asked, "PUT", "/v1/cluster/voters?target=" + target);
                 assertEquals(200, answer.statusCode(), answer::body);
                 for (var server : servers) {
-                    Await.eagerly("all to know", () -> number(object(ask(server, "GET", "/v1/cluster")),
-                            "voters_target") == target);
+                    Await.eagerly("all to know",
+                            () -> number(object(ask(server, "GET", "/v1/cluster")),
+                                    "voters_target") == target);
                 }
             }
         }

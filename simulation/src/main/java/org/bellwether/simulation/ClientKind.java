@@ -3,30 +3,31 @@ package org.bellwether.simulation;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.bellwether.simulation.cluster.BinaryVersions;
 
 /// The groups of clients that can take part in a run.
 enum ClientKind {
-    /// See [Workload].
+    /// See `Workload`.
     REGISTERS,
-    /// The [Workload] sends half of its writes as scripts.
+    /// The `Workload` sends half of its writes as scripts.
     SCRIPTS,
-    /// See [Accounts].
+    /// See `Accounts`.
     ACCOUNTS,
-    /// See [Pipelines].
+    /// See `Pipelines`.
     PIPELINES,
-    /// See [MixedPipelines].
+    /// See `MixedPipelines`.
     MIXED_PIPELINES,
-    /// All [MixedPipelines] have the shortest timeout, so that many of their writes fail.
+    /// All `MixedPipelines` have the shortest timeout, so that many of their writes fail.
     SHORT_PATIENCE,
-    /// See [CollectionClients].
+    /// See `CollectionClients`.
     COLLECTIONS,
-    /// See [CacheClients].
+    /// See `CacheClients`.
     CACHE,
-    /// See [FailoverClients].
+    /// See `FailoverClients`.
     FAILOVER,
-    /// See [TxnClients] and [LeaseClients].
+    /// See `TxnClients` and `LeaseClients`.
     TRANSACTIONS,
-    /// See [JobClients].
+    /// See `JobClients`.
     JOBS,
     /// The same in a run without faults, where each job must start only once.
     HEALTHY_JOBS;

@@ -10,6 +10,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.raft.Message;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 
 /// Scenarios in which a leader loses its leadership.

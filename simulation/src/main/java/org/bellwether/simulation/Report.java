@@ -1,6 +1,7 @@
 package org.bellwether.simulation;
 
 import java.util.List;
+import org.bellwether.simulation.world.FaultCounts;
 import org.jspecify.annotations.Nullable;
 
 /// The result of one seed.

@@ -12,6 +12,14 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Raft;
+import org.bellwether.simulation.clients.JobClients;
+import org.bellwether.simulation.clients.Workload;
+import org.bellwether.simulation.cluster.SimulatedNetwork;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.invariants.Invariants;
+import org.bellwether.simulation.world.Chance;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 

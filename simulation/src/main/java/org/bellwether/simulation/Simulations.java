@@ -3,6 +3,7 @@ package org.bellwether.simulation;
 import java.util.ArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.bellwether.simulation.world.FaultCounts;
 import org.jspecify.annotations.Nullable;
 
 /// Runs many seeds.

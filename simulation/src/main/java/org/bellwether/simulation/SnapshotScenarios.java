@@ -13,6 +13,7 @@ import org.bellwether.raft.Message;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 
 /// Scenarios in which a snapshot meets another event.

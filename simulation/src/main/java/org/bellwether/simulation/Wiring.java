@@ -8,19 +8,25 @@ import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.RaftFactory;
 import org.bellwether.node.ReplaceableParts;
+import org.bellwether.node.checksums.ChecksumQuorum;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.redelivery.RedeliveryRules;
-import org.bellwether.node.state.ChecksumQuorum;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.request.RequestOrder;
+import org.bellwether.simulation.clients.CommandScripts;
+import org.bellwether.simulation.clients.JobScripts;
+import org.bellwether.simulation.clients.PipelineRequests;
+import org.bellwether.simulation.clients.ScriptLanguage;
+import org.bellwether.simulation.cluster.ProcessWiring;
+import org.bellwether.simulation.world.Chance;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a node in which a test may plant a bug. They are between the node and the
-/// [Invariants].
+/// `Invariants`.
 ///
 /// @param raftFactory     creates the `Raft` of each node
 /// @param checksumQuorums creates the parts that find nodes with wrong tables
@@ -145,7 +151,9 @@ public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQ
 
     @Override
     public ReplaceableParts newParts(Chance chance) {
-        return new ReplaceableParts(raftFactory, checksumQuorums.get(), leases.get(), orders.get(), safeguards.get(), redelivery, voters, SimulationPlan.slicing(chance), stopNode -> new InvariantChecks(!blind, stopNode));
+        return new ReplaceableParts(raftFactory, checksumQuorums.get(), leases.get(), orders.get(),
+                safeguards.get(), redelivery, voters, SimulationPlan.slicing(chance),
+                stopNode -> new InvariantChecks(!blind, stopNode));
     }
 
     @Override

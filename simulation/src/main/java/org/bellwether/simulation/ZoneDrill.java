@@ -12,6 +12,12 @@ import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Placement;
 import org.bellwether.api.Placement.Duty;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.cluster.SimulatedNetwork;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.invariants.Invariants;
+import org.bellwether.simulation.world.Chance;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 
 /// Treats six nodes in four zones as Kubernetes would, without an operator: a node returns with an
 /// empty disk, during a partition, and another zone fails as soon as that node is ready. Unlike in

@@ -3,7 +3,7 @@ package org.bellwether.node;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.api.NodeId;
-import org.bellwether.node.state.ChecksumQuorum;
+import org.bellwether.node.checksums.ChecksumQuorum;
 import org.bellwether.storage.TableChecksum;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package org.bellwether.simulation;
 
-import static org.bellwether.simulation.World.MILLI;
-import static org.bellwether.simulation.World.SECOND;
+import static org.bellwether.simulation.world.World.MILLI;
+import static org.bellwether.simulation.world.World.SECOND;
 
 import java.time.Duration;
 import java.util.Map;
@@ -19,6 +19,8 @@ import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.node.Node;
 import org.bellwether.node.redelivery.Recipient;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.world.World;
 import org.junit.jupiter.api.Test;
 
 /// Which writes share a log entry, and with it a sync on each node. All times are virtual.

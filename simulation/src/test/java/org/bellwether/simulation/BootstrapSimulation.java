@@ -13,6 +13,9 @@ import org.bellwether.api.Address;
 import org.bellwether.node.bootstrap.BootstrapAttempt;
 import org.bellwether.node.bootstrap.BootstrapReply;
 import org.bellwether.node.bootstrap.EmptyNode;
+import org.bellwether.simulation.world.Chance;
+import org.bellwether.simulation.world.Trace;
+import org.bellwether.simulation.world.World;
 import org.jspecify.annotations.Nullable;
 
 /// Nodes with `--bootstrap` on virtual time. They crash, lose their disks and are partitioned; messages

@@ -3,13 +3,15 @@ package org.bellwether.simulation;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 import static org.bellwether.simulation.SickLeaderTest.play;
 import static org.bellwether.simulation.SickLeaderTest.scenario;
-import static org.bellwether.simulation.World.MILLI;
-import static org.bellwether.simulation.World.SECOND;
+import static org.bellwether.simulation.world.World.MILLI;
+import static org.bellwether.simulation.world.World.SECOND;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.stream.LongStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.world.Chance;
 import org.junit.jupiter.api.Test;
 
 /// A voter loses its disk while clients write. All times are virtual.

@@ -4,8 +4,8 @@ import static org.bellwether.simulation.ScriptedCluster.KEY;
 import static org.bellwether.simulation.SickLeaderTest.ask;
 import static org.bellwether.simulation.SickLeaderTest.scenario;
 import static org.bellwether.simulation.SickLeaderTest.work;
-import static org.bellwether.simulation.World.MILLI;
-import static org.bellwether.simulation.World.SECOND;
+import static org.bellwether.simulation.world.World.MILLI;
+import static org.bellwether.simulation.world.World.SECOND;
 
 import java.util.function.ObjIntConsumer;
 import org.bellwether.api.Bytes;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Command;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.View;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.simulation.invariants.BlockRules;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Restore;

@@ -3,6 +3,8 @@ package org.bellwether.simulation;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitRequest;
 

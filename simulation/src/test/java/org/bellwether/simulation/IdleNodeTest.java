@@ -3,8 +3,8 @@ package org.bellwether.simulation;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 import static org.bellwether.simulation.SickLeaderTest.play;
 import static org.bellwether.simulation.SickLeaderTest.scenario;
-import static org.bellwether.simulation.World.MILLI;
-import static org.bellwether.simulation.World.SECOND;
+import static org.bellwether.simulation.world.World.MILLI;
+import static org.bellwether.simulation.world.World.SECOND;
 
 import java.time.Duration;
 import java.util.Map;

@@ -8,6 +8,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bellwether.api.Command;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.clients.JobClients;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 
 /// Scenarios for the redelivery of popped jobs.
 final class JobScenarios {

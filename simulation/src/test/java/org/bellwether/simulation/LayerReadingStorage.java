@@ -4,7 +4,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.AppliedKeyspace;
+import org.bellwether.machine.views.AppliedKeyspace;
 import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Storage;

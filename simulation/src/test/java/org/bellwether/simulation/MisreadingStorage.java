@@ -4,6 +4,7 @@ import java.util.function.UnaryOperator;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
+import org.bellwether.simulation.invariants.BlockRules;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;

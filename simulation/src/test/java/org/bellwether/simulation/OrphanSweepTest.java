@@ -1,6 +1,6 @@
 package org.bellwether.simulation;
 
-import static org.bellwether.simulation.World.SECOND;
+import static org.bellwether.simulation.world.World.SECOND;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +17,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;

@@ -23,6 +23,7 @@ import org.bellwether.raft.BuggyRaft;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestOrder;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.Addressee;
 import org.jspecify.annotations.Nullable;
 

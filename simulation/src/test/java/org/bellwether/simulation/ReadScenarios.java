@@ -4,6 +4,8 @@ import java.util.List;
 import org.bellwether.api.Consistency;
 import org.bellwether.raft.Message;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 
 /// Scenarios in which a read could return an old value, or never return.

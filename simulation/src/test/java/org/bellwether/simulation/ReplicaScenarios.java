@@ -2,6 +2,7 @@ package org.bellwether.simulation;
 
 import org.bellwether.api.Consistency;
 import org.bellwether.raft.Message;
+import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.transport.PeerMessage;
 
 /// Scenarios in which a leader could conclude too much from the message of a replica.

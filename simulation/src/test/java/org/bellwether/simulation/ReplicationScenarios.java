@@ -8,6 +8,8 @@ import java.util.function.IntPredicate;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.raft.Message;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 
 /// Scenarios for the rules by which nodes vote, commit entries and change the membership.

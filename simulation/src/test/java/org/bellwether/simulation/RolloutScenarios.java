@@ -9,6 +9,8 @@ import org.bellwether.api.Placement;
 import org.bellwether.api.Placement.Duty;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 
 /// Scenarios that follow a restart with another binary or other options.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.ArrayList;
 import java.util.regex.Pattern;
+import org.bellwether.simulation.world.FaultCounts;
 
 /// Plays a scenario with the first seeds. A scenario reaches its situation with most seeds, so no
 /// test depends on what a certain seed does.

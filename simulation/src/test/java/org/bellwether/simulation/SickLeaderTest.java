@@ -1,8 +1,8 @@
 package org.bellwether.simulation;
 
 import static org.bellwether.simulation.ScriptedCluster.KEY;
-import static org.bellwether.simulation.World.MILLI;
-import static org.bellwether.simulation.World.SECOND;
+import static org.bellwether.simulation.world.World.MILLI;
+import static org.bellwether.simulation.world.World.SECOND;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +14,7 @@ import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

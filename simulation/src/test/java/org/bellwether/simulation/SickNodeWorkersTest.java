@@ -15,6 +15,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.raft.Message;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.simulation.world.World;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
 

@@ -11,6 +11,8 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.raft.Entry;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 
 /// Scenarios in which a node applies entries that its own log has not synced.
 final class StalledLogScenarios {

@@ -2,8 +2,8 @@ package org.bellwether.simulation;
 
 import static org.bellwether.simulation.SickLeaderTest.scenario;
 import static org.bellwether.simulation.SickLeaderTest.work;
-import static org.bellwether.simulation.World.MILLI;
-import static org.bellwether.simulation.World.SECOND;
+import static org.bellwether.simulation.world.World.MILLI;
+import static org.bellwether.simulation.world.World.SECOND;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.function.BooleanSupplier;

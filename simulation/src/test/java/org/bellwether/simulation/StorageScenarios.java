@@ -11,6 +11,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Upload;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.simulation.Scenario.Option;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 
 /// Scenarios for what the tables hold after crashes, snapshots and corruption.
 final class StorageScenarios {

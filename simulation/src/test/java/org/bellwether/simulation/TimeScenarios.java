@@ -15,6 +15,9 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Txn;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.simulation.clients.AbandonedLease;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
 
 /// Scenarios for things that expire: keys, remembered outcomes and leases.
 final class TimeScenarios {

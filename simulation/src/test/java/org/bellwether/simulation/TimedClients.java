@@ -11,10 +11,12 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.world.World;
 import org.jspecify.annotations.Nullable;
 
 /// A reader, a writer and a worker on each node, which measure their waits in virtual time. Reads
-/// and writes go through the [Workload], so their history must be linearizable too. A client ends
+/// and writes go through the `Workload`, so their history must be linearizable too. A client ends
 /// with the process of its node.
 final class TimedClients {
     private static final long THINK_MAX = 120 * World.MILLI;

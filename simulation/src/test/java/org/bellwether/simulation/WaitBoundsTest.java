@@ -1,7 +1,7 @@
 package org.bellwether.simulation;
 
-import static org.bellwether.simulation.World.MILLI;
-import static org.bellwether.simulation.World.SECOND;
+import static org.bellwether.simulation.world.World.MILLI;
+import static org.bellwether.simulation.world.World.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
@@ -15,6 +15,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.simulation.Scenario.Option;
 import org.bellwether.simulation.TimedClients.RequestType;
 import org.bellwether.simulation.TimedClients.WaitBound;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.world.FaultCounts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

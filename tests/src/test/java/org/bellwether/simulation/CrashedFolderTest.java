@@ -29,6 +29,7 @@ import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.ClusterRecovery;
 import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.simulation.world.Chance;
 import org.bellwether.storage.TableFormat;
 import org.bellwether.storage.rocksdb.RocksConfig;
 import org.bellwether.storage.rocksdb.RocksStorage;

@@ -22,6 +22,16 @@ import org.bellwether.log.LogConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.raft.Membership;
+import org.bellwether.simulation.cluster.BinaryVersions;
+import org.bellwether.simulation.cluster.SimulatedNetwork;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.invariants.Invariants;
+import org.bellwether.simulation.world.Chance;
+import org.bellwether.simulation.world.NodeDisks;
+import org.bellwether.simulation.world.SimulatedDisk;
+import org.bellwether.simulation.world.SimulatedLoop;
+import org.bellwether.simulation.world.Trace;
+import org.bellwether.simulation.world.World;
 
 /// The data of a simulated node after crashes and power failures under load.
 ///

@@ -2,6 +2,7 @@ package org.bellwether.simulation;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.simulation.world.World;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Storage;

@@ -12,7 +12,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
-import org.bellwether.node.state.CommittedLog;
+import org.bellwether.node.snapshots.CommittedLog;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the cluster's [BackupNote] on one node (ADR 26). Every node keeps the entries that the

@@ -12,7 +12,7 @@ import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ArchiveEnd;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.LogPart;
-import org.bellwether.node.state.CommittedLog;
+import org.bellwether.node.snapshots.CommittedLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

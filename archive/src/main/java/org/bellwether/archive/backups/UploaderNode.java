@@ -20,7 +20,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
 import org.bellwether.archive.backups.BackupNote.Field;
-import org.bellwether.node.state.CommittedLog;
+import org.bellwether.node.snapshots.CommittedLog;
 import org.bellwether.raft.Entry;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.machine.views.ViewKeyspace;
 import org.bellwether.node.TableWatch;
 import org.jspecify.annotations.Nullable;
 

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.ServerError;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A connection to any node of the cluster, which goes on with another node when that one fails. Used by
 /// one thread at a time.
-final class ClusterConnection implements AutoCloseable {
+public final class ClusterConnection implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -27,13 +28,13 @@ final class ClusterConnection implements AutoCloseable {
 
     /// Requests that may be repeated.
     @FunctionalInterface
-    interface Exchange<T extends @Nullable Object> {
+    public interface Exchange<T extends @Nullable Object> {
         T with(RespSocket socket) throws IOException;
     }
 
     /// @param waiting is told why the cluster has failed for a while, and may throw. Without it, that
     ///                is an error
-    ClusterConnection(List<Endpoint> nodes, @Nullable Consumer<String> waiting) {
+    public ClusterConnection(List<Endpoint> nodes, @Nullable Consumer<String> waiting) {
         this.nodes = nodes;
         this.waiting = waiting;
     }
@@ -68,7 +69,7 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     /// Like [#ask], for requests whose refusal ends the import.
-    <T extends @Nullable Object> T require(String what, Exchange<T> exchange) {
+    public <T extends @Nullable Object> T require(String what, Exchange<T> exchange) {
         try {
             return ask(exchange);
         } catch (UncheckedIOException refused) {
@@ -82,7 +83,7 @@ final class ClusterConnection implements AutoCloseable {
         return String.valueOf(Objects.requireNonNull(refused.getCause()).getMessage());
     }
 
-    Endpoint endpoint() {
+    public Endpoint endpoint() {
         return nodes.get(node);
     }
 
@@ -96,7 +97,7 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     /// Returns the number of keys in each database that has any.
-    Map<Integer, Long> keyCounts() {
+    public Map<Integer, Long> keyCounts() {
         return require("INFO", node -> {
             // Lets the node catch up, whatever consistency its reads have.
             node.call("IMPORT", "STATE");
@@ -191,7 +192,7 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     /// Returns the number of keys in each database of a server that has any.
-    static Map<Integer, Long> keyCounts(RespSocket server) throws IOException {
+    public static Map<Integer, Long> keyCounts(RespSocket server) throws IOException {
         var counts = new TreeMap<Integer, Long>();
         server.info("keyspace").forEach((name, figures) -> {
             if (name.matches("db[0-9]{1,9}") && figures.matches("keys=[0-9]{1,18},.*")) {

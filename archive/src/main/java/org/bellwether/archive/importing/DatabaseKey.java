@@ -4,7 +4,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.redis.toolkit.Words;
 
 /// A key of one database.
-record DatabaseKey(int database, Bytes key) {
+public record DatabaseKey(int database, Bytes key) {
     @Override
     public String toString() {
         return Words.shown(key.array()) + (database == 0 ? "" : " of database " + database);

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.jspecify.annotations.Nullable;
 
 /// The right of one process to import. It belongs to the process that last wrote the cluster's note, so
 /// taking it ends any other import. Used by one thread.
-final class ImportClaim implements AutoCloseable {
+public final class ImportClaim implements AutoCloseable {
     private final ImportOptions options;
     private final String owner = UUID.randomUUID().toString();
     private final ClusterConnection cluster;
@@ -22,7 +23,7 @@ final class ImportClaim implements AutoCloseable {
     /// Whether the cluster may differ from what this process has found.
     private boolean hasChanged;
 
-    ImportClaim(ImportOptions options) {
+    public ImportClaim(ImportOptions options) {
         this.options = options;
         this.cluster = new ClusterConnection(options.cluster(), null);
     }
@@ -30,8 +31,7 @@ final class ImportClaim implements AutoCloseable {
     /// Returns null if the cluster imports nothing.
     ///
     /// @throws ImportException if another process has ended the import, or has taken this claim
-    @Nullable
-    ImportState read() {
+    public @Nullable ImportState read() {
         var found = cluster.note();
         if (isTaken ? !isOwn(found) : found.isEmpty() && !note.isEmpty())
             throw ImportException.replaced(found);
@@ -39,7 +39,7 @@ final class ImportClaim implements AutoCloseable {
         return note.isEmpty() ? null : ImportState.parse(note);
     }
 
-    boolean isTaken() {
+    public boolean isTaken() {
         return isTaken;
     }
 
@@ -51,7 +51,7 @@ final class ImportClaim implements AutoCloseable {
     ///
     /// @param commands are a part of the same write
     /// @return false if the note has changed since the last [#read]
-    boolean take(ImportState next, List<ImportedCommand> commands, ImportWriter writer) {
+    public boolean take(ImportState next, List<ImportedCommand> commands, ImportWriter writer) {
         var own = next.withStaged(List.of()).withBatch(owner + "/" + ++attempts);
         var all = new ArrayList<>(ImportState.parse(note).cleanup());
         all.addAll(commands);
@@ -66,16 +66,16 @@ final class ImportClaim implements AutoCloseable {
     /// Takes the claim and deletes all keys, as one write.
     ///
     /// @throws ImportException if the cluster lacks what the next keys need
-    void takeAndFlush(ImportState next, SnapshotNeeds needs, ImportWriter writer) {
+    public void takeAndFlush(ImportState next, SnapshotNeeds needs, ImportWriter writer) {
         needs.requireOf(cluster);
         do {
             read();
         } while (!take(next, List.of(ImportedCommand.FLUSHALL), writer));
     }
 
-    /// Takes the claim for a [StagedCopy]. An unfinished import keeps its state, so that it can be
+    /// Takes the claim for a `StagedCopy`. An unfinished import keeps its state, so that it can be
     /// resumed if that copy fails.
-    void takeToStage(ImportState staging, ImportWriter writer) {
+    public void takeToStage(ImportState staging, ImportWriter writer) {
         ImportState found;
         do {
             found = read();
@@ -87,7 +87,7 @@ final class ImportClaim implements AutoCloseable {
     ///
     /// @param check throws unless this process may continue that import
     /// @throws ImportException if the cluster has keys, and no import
-    void takeAndKeep(String source, Consumer<ImportState> check, ImportWriter writer) {
+    public void takeAndKeep(String source, Consumer<ImportState> check, ImportWriter writer) {
         ImportState found;
         do {
             found = read();
@@ -102,7 +102,7 @@ final class ImportClaim implements AutoCloseable {
         if (found == null) requireNoKeys();
     }
 
-    void requireNoKeys() {
+    public void requireNoKeys() {
         if (!cluster.keyCounts().isEmpty())
             throw ImportException.refused("the cluster has keys; --flush deletes them all first");
     }
@@ -111,7 +111,7 @@ final class ImportClaim implements AutoCloseable {
     /// that has loaded nothing. The writer must be stopped.
     ///
     /// @return the failure, together with what the cluster has
-    ImportException giveUp(ImportException failed) {
+    public ImportException giveUp(ImportException failed) {
         if (failed.kind() == ImportException.Kind.REPLACED) return failed;
         if (!hasChanged) {
             var found = ImportState.parse(note);

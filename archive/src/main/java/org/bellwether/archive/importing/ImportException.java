@@ -13,8 +13,8 @@ public final class ImportException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
     /// A resumed import would meet the same command again, but a new one copies its result.
-    static final String BEGIN_AGAIN = "If that happens again when you resume, begin again with"
-            + " --flush, and skip keys that do not fit with --exclude";
+    public static final String BEGIN_AGAIN = "If that happens again when you resume, begin again"
+            + " with --flush, and skip keys that do not fit with --exclude";
 
     private final Kind kind;
     private final String reason;
@@ -55,7 +55,7 @@ public final class ImportException extends RuntimeException {
                 + " --flush` replaces them with the source's");
     }
 
-    static ImportException otherImport() {
+    public static ImportException otherImport() {
         return refused("the cluster has another unfinished import; see `bell import status`."
                 + " --flush deletes all keys, and begins this one");
     }
@@ -84,11 +84,11 @@ public final class ImportException extends RuntimeException {
                         + "; `bell import cancel` accepts that, and lets clients write");
     }
 
-    ImportException adding(String sentence) {
+    public ImportException adding(String sentence) {
         return new ImportException(kind, reason, getMessage() + ". " + sentence);
     }
 
-    static ImportException unavailable(String what, IOException why) {
+    public static ImportException unavailable(String what, IOException why) {
         return new ImportException(Kind.UNAVAILABLE, what + ": " + reasonOf(why));
     }
 

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.archive.importing.commands.ImportedCommand;
+import org.bellwether.archive.importing.commands.KeyCommandMaker;
 import org.bellwether.archive.resp.Endpoint;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param batch      makes each text differ from all others, also from those of another process
 /// @param isComplete whether the cluster has all keys as of the positions, or is still loading them
 /// @param positions  of the source's shards; empty until the first key is loaded
-/// @param staged     the databases that hold a [StagedCopy]
+/// @param staged     the databases that hold a `StagedCopy`
 public record ImportState(String source, List<Bytes> excluded, String batch, boolean isComplete,
         Map<String, StreamPosition> positions, List<Integer> staged) {
     /// The name of the shard of a source that has only one.
@@ -31,7 +33,7 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
     /// @param id       of the stream
     /// @param database that the stream has selected
     /// @param done     how many commands from this offset on are applied
-    /// @param elements how many elements of the next one, a [DivisibleCommand], are applied
+    /// @param elements how many elements of the next one, a `DivisibleCommand`, are applied
     public record StreamPosition(String id, long offset, int database, long done, int elements,
             SourceHistory history) {
         private static final String SCANNED = "scan";
@@ -42,11 +44,11 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
             this(id, offset, database, done, 0, history);
         }
 
-        static StreamPosition scanned(SourceHistory history) {
+        public static StreamPosition scanned(SourceHistory history) {
             return new StreamPosition(SCANNED, 0, 0, 0, history);
         }
 
-        boolean isScanned() {
+        public boolean isScanned() {
             return id.equals(SCANNED);
         }
 
@@ -54,12 +56,12 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
             return new StreamPosition(id, offset, database, done + count, history);
         }
 
-        StreamPosition afterElements(int count) {
+        public StreamPosition afterElements(int count) {
             return new StreamPosition(id, offset, database, done, elements + count, history);
         }
 
         /// Returns how many commands from this offset on are applied, wholly or in part.
-        long begun() {
+        public long begun() {
             return elements > 0 ? done + 1 : done;
         }
 
@@ -83,24 +85,25 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
     }
 
     /// Returns the state of an import whose first copy is not complete.
-    static ImportState loading(String source, List<Bytes> excluded,
+    public static ImportState loading(String source, List<Bytes> excluded,
             Map<String, StreamPosition> positions) {
         return new ImportState(source, excluded, "", false, positions, List.of());
     }
 
     /// Returns the state of a cluster that has a part of a file, and no other keys.
-    static ImportState loadingFile(String name, List<Bytes> excluded, SourceHistory contents) {
+    public static ImportState loadingFile(String name, List<Bytes> excluded,
+            SourceHistory contents) {
         return loading(name, excluded,
                 Map.of(ONLY_SHARD, new StreamPosition(FILE, 0, 0, 0, contents)));
     }
 
     /// Returns the state of a cluster that has all keys of its clients, and stages a file.
-    static ImportState stagingFile(String name, SourceHistory contents) {
+    public static ImportState stagingFile(String name, SourceHistory contents) {
         return loading(name, List.of(),
                 Map.of(ONLY_SHARD, new StreamPosition(STAGED_FILE, 0, 0, 0, contents)));
     }
 
-    boolean isLoadingFile() {
+    public boolean isLoadingFile() {
         return hasStream(FILE);
     }
 
@@ -191,7 +194,7 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
                 : "an incomplete copy, which lacks keys or parts of them";
     }
 
-    ImportState completed() {
+    public ImportState completed() {
         return new ImportState(source, excluded, batch, true, positions, staged);
     }
 
@@ -203,7 +206,7 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
         return new ImportState(source, excluded, batch, isComplete, next, staged);
     }
 
-    ImportState withStaged(List<Integer> databases) {
+    public ImportState withStaged(List<Integer> databases) {
         return new ImportState(source, excluded, batch, isComplete, positions, databases);
     }
 

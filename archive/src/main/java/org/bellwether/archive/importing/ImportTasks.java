@@ -9,13 +9,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The threads of one import. The first that fails ends all others, at their next wait.
-final class ImportTasks implements AutoCloseable {
+public final class ImportTasks implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(2);
 
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     private final Set<Runnable> closers = ConcurrentHashMap.newKeySet();
 
-    Thread start(String name, Runnable task) {
+    public Thread start(String name, Runnable task) {
         return Thread.ofPlatform().name(name).daemon()
                 .uncaughtExceptionHandler((_, why) -> failure.compareAndSet(null,
                         why instanceof RuntimeException it ? it : new IllegalStateException(why)))
@@ -23,18 +23,18 @@ final class ImportTasks implements AutoCloseable {
     }
 
     /// Throws the failure that has ended the import.
-    void check() {
+    public void check() {
         var why = failure.get();
         if (why != null) throw why;
     }
 
-    void await(BooleanSupplier condition) {
+    public void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean())
             sleep(POLL);
     }
 
     /// Returns whether the condition has become true in time.
-    boolean await(Duration timeout, BooleanSupplier condition) {
+    public boolean await(Duration timeout, BooleanSupplier condition) {
         long sinceNanos = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - sinceNanos > timeout.toNanos()) return false;
@@ -43,14 +43,14 @@ final class ImportTasks implements AutoCloseable {
         return true;
     }
 
-    void sleep(Duration time) {
+    public void sleep(Duration time) {
         check();
         LockSupport.parkNanos(time.toNanos());
         check();
     }
 
     /// Adds what ends a thread that waits for a socket or a spool.
-    void onClose(Runnable closer) {
+    public void onClose(Runnable closer) {
         closers.add(closer);
         if (failure.get() != null) closer.run();
     }

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
+import org.bellwether.archive.importing.commands.DivisibleCommand;
+import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the commands of an import to the cluster in their order. Each batch is one write together
@@ -15,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Several batches are on their way at once. Each expects the note that the one before it leaves, so
 /// none can be applied behind a batch that has failed.
-final class ImportWriter {
+public final class ImportWriter {
     /// A larger transaction or command of the source becomes visible in parts.
-    static final long UNIT_BYTES_MAX = 8 << 20;
+    public static final long UNIT_BYTES_MAX = 8 << 20;
     /// The leader executes so much within one turn of its loop.
     private static final int BATCH_WORDS_MAX = 2_048;
     private static final long BATCH_BYTES_MAX = 512 * 1024;
@@ -94,7 +96,7 @@ final class ImportWriter {
     /// @param next the state that the cluster has after it
     private record Batch(List<Unit> units, long bytes, ImportState next, NotedWrite write) {}
 
-    ImportWriter(ClusterConnection cluster, ImportTasks tasks, RefusalAdvice advice) {
+    public ImportWriter(ClusterConnection cluster, ImportTasks tasks, RefusalAdvice advice) {
         this.cluster = cluster;
         this.tasks = tasks;
         this.advice = advice;
@@ -114,19 +116,19 @@ final class ImportWriter {
 
     // For the threads that read the source. They wait while the queue is full.
 
-    void add(ImportedCommand command) {
+    public void add(ImportedCommand command) {
         add(new Unit(List.of(command), null, null, null, null));
     }
 
     /// Adds commands of a shard's stream.
-    void add(List<ImportedCommand> commands, String shard, StreamPosition start,
+    public void add(List<ImportedCommand> commands, String shard, StreamPosition start,
             StreamPosition end) {
         add(new Unit(commands, shard, start, end, null));
     }
 
     /// Replaces the state and performs the commands as one write, after all that was added. Returns when
     /// that is committed. No other thread may add commands meanwhile.
-    void change(ImportState next, List<ImportedCommand> commands) {
+    public void change(ImportState next, List<ImportedCommand> commands) {
         drain();
         add(new Unit(commands, null, null, null, next));
         drain();
@@ -163,7 +165,7 @@ final class ImportWriter {
     }
 
     /// Waits until all that was added so far is committed.
-    void drain() {
+    public void drain() {
         long wanted;
         synchronized (this) {
             wanted = added;
@@ -173,14 +175,14 @@ final class ImportWriter {
 
     /// Ends the import after all that was added. Keys then expire again, and clients can write.
     /// Later commands are dropped: a source without writers still sends pings, and deletes expired keys.
-    void end() {
+    public void end() {
         drain();
         add(Unit.LAST);
         drain();
     }
 
     /// Returns the committed state.
-    ImportState state() {
+    public ImportState state() {
         return state;
     }
 

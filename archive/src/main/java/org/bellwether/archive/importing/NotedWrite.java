@@ -1,6 +1,7 @@
 package org.bellwether.archive.importing;
 
 import java.util.List;
+import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.machine.number.Integers;
 import org.bellwether.redis.toolkit.Words;
 

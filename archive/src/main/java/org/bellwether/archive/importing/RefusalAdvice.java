@@ -1,19 +1,19 @@
 package org.bellwether.archive.importing;
 
 /// Tells the operator what to do about a command that the cluster has refused.
-enum RefusalAdvice {
+public enum RefusalAdvice {
     FOR_SERVER, FOR_FILE;
 
     /// A file has the same command at each attempt, but a snapshot has only its result.
-    static final String WITHOUT_HISTORY = "To import an AOF's data without its past commands, run"
-            + " BGREWRITEAOF on a Redis that has loaded it, or import that server or its RDB file";
-    static final String WITHOUT_SECOND_COPY = "An AOF is loaded next to the old keys; an RDB file"
-            + " or a running server needs no room for both. Or add --flush-first, which deletes"
+    public static final String WITHOUT_HISTORY = "To import an AOF's data without its past commands,"
+            + " run BGREWRITEAOF on a Redis that has loaded it, or import that server or its RDB file";
+    public static final String WITHOUT_SECOND_COPY = "An AOF is loaded next to the old keys; an RDB"
+            + " file or a running server needs no room for both. Or add --flush-first, which deletes"
             + " the old keys even if a command of the AOF then fails";
 
     /// Returns the advice that follows a refusal.
     ///
-    /// @param isStaged whether the command belongs to a [StagedCopy]
+    /// @param isStaged whether the command belongs to a `StagedCopy`
     String after(String refusal, boolean isStaged) {
         return refusal.startsWith("OOM") ? ofSpace(refusal, isStaged) : ofCommand();
     }

@@ -5,11 +5,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import org.bellwether.api.Bytes;
+import org.bellwether.archive.importing.commands.FunctionLibraries;
+import org.bellwether.archive.importing.commands.ImportedCommand;
 import org.bellwether.archive.resp.ServerError;
 import org.bellwether.redis.dump.ValuePart;
 
 /// The requirements that a cluster must meet to load a snapshot. Any thread may add to them.
-final class SnapshotNeeds {
+public final class SnapshotNeeds {
     /// `maxmemory` counts so much for each row, and a key has one row at least.
     private static final int ROW_BYTES = 48;
 
@@ -18,17 +20,17 @@ final class SnapshotNeeds {
     private final LongAccumulator elementBytesMax = new LongAccumulator(Math::max, 0);
     private final Queue<ImportedCommand> libraries = new ConcurrentLinkedQueue<>();
 
-    void addKey(Bytes name) {
+    public void addKey(Bytes name) {
         storedBytes.add((long) ROW_BYTES + name.length());
     }
 
-    void addPart(ValuePart part, long bytes) {
+    public void addPart(ValuePart part, long bytes) {
         storedBytes.add(bytes);
         // A long string is written in parts.
         if (!(part instanceof ValuePart.WholeString)) elementBytesMax.accumulate(bytes);
     }
 
-    void addLibraries(ImportedCommand command) {
+    public void addLibraries(ImportedCommand command) {
         libraries.add(command);
     }
 

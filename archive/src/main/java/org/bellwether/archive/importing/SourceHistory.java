@@ -30,7 +30,7 @@ public record SourceHistory(String server, String stream, long written) {
         return !id.equals(NO_ID) && stream.equals(shortened(id));
     }
 
-    boolean isOfServer(String id) {
+    public boolean isOfServer(String id) {
         return !id.equals(NO_ID) && server.equals(shortened(id));
     }
 }

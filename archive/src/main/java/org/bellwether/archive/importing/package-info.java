@@ -1,4 +1,5 @@
-/// `bell import`: copies an RDB file or a running Redis into a cluster, as a client of both (ADR 25).
+/// Writes the data of `bell import` to a cluster, as its client, and records how far it is (ADR
+/// 25). The packages `files` and `live` supply the data.
 @NullMarked
 package org.bellwether.archive.importing;
 

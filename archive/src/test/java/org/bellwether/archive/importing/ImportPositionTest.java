@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
+import org.bellwether.archive.importing.commands.ImportedCommand;
+import org.bellwether.archive.importing.source.ReplicationInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
-import org.bellwether.archive.importing.RedisSource;
+import org.bellwether.archive.importing.source.RedisSource;
 import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.cli.options.PasswordFile;

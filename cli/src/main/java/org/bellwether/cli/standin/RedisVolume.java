@@ -11,7 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.bellwether.archive.importing.ImportException;
-import org.bellwether.archive.importing.SavedData;
+import org.bellwether.archive.importing.files.SavedData;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.disk.Folders;
 import org.bellwether.server.config.ServerConfig;

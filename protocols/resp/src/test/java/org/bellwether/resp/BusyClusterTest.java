@@ -65,7 +65,8 @@ class BusyClusterTest {
     }
 
     private void releaseLeader() {
-        Await.eagerly("a script to kill", () -> new CacheClient(admin).say("SCRIPT KILL").contains("OK"));
+        Await.eagerly("a script to kill",
+                () -> new CacheClient(admin).say("SCRIPT KILL").contains("OK"));
     }
 
     private static void assertError(String code, Object reply) {

@@ -89,8 +89,9 @@ class MixedPipelineDifferentialTest {
                     each.sayAll("PSUBSCRIBE *; SUBSCRIBE count");
                 for (var origin : ports.cluster.nodes()) {
                     var ours = ports.connect(origin);
-                    Await.eagerly("both subscribers", () -> new CacheClient(ours).say("PUBSUB NUMSUB count")
-                            .equals("[count, 2]"));
+                    Await.eagerly("both subscribers",
+                            () -> new CacheClient(ours).say("PUBSUB NUMSUB count")
+                                    .equals("[count, 2]"));
                     for (int i = 0; i < SEEDS / 2; i++) {
                         MixedPipeline.assertSameReplies(++seed, ours, theirs);
                         assertEquals(theirs.say("PUBLISH end now"), ours.say("PUBLISH end now"));

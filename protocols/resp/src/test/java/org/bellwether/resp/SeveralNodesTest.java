@@ -132,7 +132,8 @@ class SeveralNodesTest {
         var stall = leader.holdDisk();
         try {
             client.say("SET k v");
-            Await.eagerly("a new leader", () -> !leader.view().leads() && leader.view().leaderServes());
+            Await.eagerly("a new leader",
+                    () -> !leader.view().leads() && leader.view().leaderServes());
             assertEquals("v", client.say("GET k"));
             var worker = connect(leader).line("BRPOP jobs:none 0");
 

@@ -153,7 +153,8 @@ class SharedCommitsTest {
                 pops.addAndGet(50);
                 return entriesOf(client, repeat(50, "BRPOP urgent jobs 0")).count();
             }));
-            Await.eagerly("confirmations", () -> worker.info("redelivery_confirmed_pops") == pops.get());
+            Await.eagerly("confirmations",
+                    () -> worker.info("redelivery_confirmed_pops") == pops.get());
         }
     }
 
@@ -274,7 +275,8 @@ class SharedCommitsTest {
             admin.say("SET k " + BIG);
             client.line("KEYS k");
             var operator = new CacheClient(ports.connect(replica));
-            Await.eagerly("the scan", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=keys"));
+            Await.eagerly("the scan",
+                    () -> operator.say("CLIENT LIST ID " + id).contains("cmd=keys"));
         }
         replica.transport.dropsReceived = _ -> false;
         assertEquals(List.of("k"), client.read());
@@ -470,7 +472,8 @@ class SharedCommitsTest {
         var id = slow.say("CLIENT ID");
         slow.lines("GET large; ".repeat(60) + "MULTI; EXISTS late; EXEC; SET late 1");
         var operator = new CacheClient(admin);
-        Await.eagerly("the last request", () -> operator.say("CLIENT LIST ID " + id).contains("cmd=set"));
+        Await.eagerly("the last request",
+                () -> operator.say("CLIENT LIST ID " + id).contains("cmd=set"));
 
         assertEquals("+OK", admin.say("CLIENT PAUSE 600000 WRITE"));
         for (int i = 0; i < 60; i++)

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.Payload;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.request.RequestDescription;
 import org.jspecify.annotations.Nullable;

@@ -15,7 +15,7 @@ import org.bellwether.api.Sequence;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.request.RequestDescription;
 import org.jspecify.annotations.Nullable;
 

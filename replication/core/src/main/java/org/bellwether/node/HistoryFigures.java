@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import org.bellwether.api.KeyRange;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.Histories;
+import org.bellwether.machine.history.Histories;
 import org.bellwether.machine.keyspace.HistoryRetention;
 import org.bellwether.storage.Stamp;
 

@@ -21,7 +21,7 @@ import org.bellwether.node.membership.PendingTransfers;
 import org.bellwether.node.queues.QueueReports;
 import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.requests.UnknownOutcomes;
-import org.bellwether.node.writes.GracefulShutdown;
+import org.bellwether.node.shutdown.GracefulShutdown;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package org.bellwether.node;
 
 import java.util.function.Consumer;
 import org.bellwether.log.LogStore;
+import org.bellwether.node.checksums.WrongTablesArchive;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
-import org.bellwether.node.state.WrongTablesArchive;
 import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.transport.Transport;
 

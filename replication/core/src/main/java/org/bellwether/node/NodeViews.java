@@ -18,7 +18,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.reads.Reads;
-import org.bellwether.node.state.ClusterTime;
+import org.bellwether.node.time.ClusterTime;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 

@@ -2,12 +2,12 @@ package org.bellwether.node;
 
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.bellwether.node.checksums.ChecksumQuorum;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.redelivery.RedeliveryRules;
-import org.bellwether.node.state.ChecksumQuorum;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
 

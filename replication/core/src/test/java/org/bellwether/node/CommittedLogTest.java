@@ -15,7 +15,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.node.state.CommittedLog;
+import org.bellwether.node.snapshots.CommittedLog;
 import org.bellwether.raft.Entry;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;

@@ -77,7 +77,8 @@ class LeaseReadsTest {
             for (var node : cluster.nodes()) {
                 if (node != leader) assertFalse(answersAlone(node));
                 assertInstanceOf(Outcome.Applied.class, read(node, TIMEOUT));
-                Await.eagerly("the setting on every node", () -> node.store.cluster().join().leaseReads());
+                Await.eagerly("the setting on every node",
+                        () -> node.store.cluster().join().leaseReads());
             }
             var event = leader.events(Kind.LEASE_READS_CHANGED).getLast();
             assertEquals("lease reads are switched on", event.text());

@@ -38,7 +38,7 @@ import org.bellwether.api.Result;
 import org.bellwether.node.FaultyStorage.CommitFault;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.state.MachineUpgradeTest;
+import org.bellwether.node.time.MachineUpgradeTest;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageException;

@@ -22,7 +22,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.state.MachineUpgradeTest;
+import org.bellwether.node.time.MachineUpgradeTest;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.request.RulesVersion;

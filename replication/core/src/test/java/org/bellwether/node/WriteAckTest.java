@@ -211,7 +211,8 @@ class WriteAckTest {
             assertInstanceOf(Outcome.Applied.class,
                     put(cluster.leader(), "later", Ack.QUORUM, TIMEOUT));
             var back = cluster.start(old.self);
-            Await.eagerly("the loss in the events", () -> !back.events(Kind.TAIL_REPLACED).isEmpty());
+            Await.eagerly("the loss in the events",
+                    () -> !back.events(Kind.TAIL_REPLACED).isEmpty());
             var refused = assertInstanceOf(Outcome.Refused.class,
                     read(back, new Consistency.Including(token), TIMEOUT));
             assertEquals(new Refusal.Lost(token), refused.why());

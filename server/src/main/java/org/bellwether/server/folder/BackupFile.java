@@ -16,7 +16,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
-import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.raft.Membership;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.StorageException;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.bellwether.disk.Folders;
 import org.bellwether.log.LogConfig;
-import org.bellwether.node.state.WrongTablesArchive;
+import org.bellwether.node.checksums.WrongTablesArchive;
 import org.bellwether.storage.View;
 import org.bellwether.transport.SnapshotHead;
 

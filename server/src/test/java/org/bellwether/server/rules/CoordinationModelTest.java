@@ -39,7 +39,7 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;

@@ -26,8 +26,8 @@ import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.Payload;
-import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.range.RangePage;
+import org.bellwether.machine.views.StoredKey;
 import org.bellwether.storage.Stamp;
 
 /// Performs the requests of the [CoordinationScenario] on a leader, and records the log and the

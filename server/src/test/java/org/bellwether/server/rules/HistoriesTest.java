@@ -30,7 +30,7 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
 import org.bellwether.api.WatchEvent;
-import org.bellwether.machine.keyspace.Histories;
+import org.bellwether.machine.history.Histories;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;

@@ -8,13 +8,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.MutationPayload;
-import org.bellwether.machine.keyspace.KeySelector;
-import org.bellwether.machine.keyspace.RouteKind;
-import org.bellwether.machine.keyspace.RowKeys;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.history.KeySelector;
+import org.bellwether.machine.history.RouteKind;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
+import org.bellwether.machine.rows.RowKeys;
+import org.bellwether.machine.rows.ValueType;
 
 /// Names the kinds of entries, mutations and rows: those that the program has, and those in a log.
 final class RecordedForms {

@@ -32,13 +32,13 @@ import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.WriteLimits;
-import org.bellwether.machine.keyspace.HistoryCursor;
 import org.bellwether.machine.keyspace.HistoryRetention;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.range.SortedKeys;
 import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.views.HistoryCursor;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 

@@ -20,7 +20,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.PopRelease;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.BadFrameException;

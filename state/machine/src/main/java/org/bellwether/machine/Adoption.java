@@ -9,8 +9,8 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Traits;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.LeaseRow;
-import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 

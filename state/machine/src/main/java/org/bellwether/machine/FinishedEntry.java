@@ -3,8 +3,8 @@ package org.bellwether.machine;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
-import org.bellwether.machine.keyspace.RemovedKeys;
 import org.bellwether.machine.keyspace.RowChanges;
+import org.bellwether.machine.removals.RemovedKeys;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 

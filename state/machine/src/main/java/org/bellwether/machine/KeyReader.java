@@ -14,13 +14,13 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
 import org.bellwether.machine.call.CallRunner;
-import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LargeStrings;
-import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.SplitStrings;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads from one state of the keys.

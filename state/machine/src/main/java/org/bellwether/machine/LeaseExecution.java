@@ -17,9 +17,9 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LeaseRow;
-import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.mutation.KeyMutator;
 import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 

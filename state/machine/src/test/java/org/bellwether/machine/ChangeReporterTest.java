@@ -11,7 +11,7 @@ import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangeNotifier;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.storage.CommitMetadata;
 import org.junit.jupiter.api.Test;
 

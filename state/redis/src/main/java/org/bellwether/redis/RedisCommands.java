@@ -14,7 +14,7 @@ import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.CollectionTimer;
 import org.bellwether.machine.call.SortedSetLayout;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.redis.bits.BitmapCommands;
 import org.bellwether.redis.command.CommandDefinition;

@@ -16,7 +16,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.keyspace.KeyView;
-import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;

@@ -23,7 +23,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.legacy.EntryRehearsal;
 import org.bellwether.legacy.LegacyRules;
-import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;

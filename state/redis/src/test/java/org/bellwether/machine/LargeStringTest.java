@@ -23,7 +23,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Upload;
 import org.bellwether.legacy.LegacyRules;
-import org.bellwether.machine.keyspace.StringPieces;
+import org.bellwether.machine.rows.StringPieces;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;

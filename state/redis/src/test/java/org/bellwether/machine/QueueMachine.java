@@ -21,7 +21,7 @@ import org.bellwether.api.Step;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.call.PopRelease;
-import org.bellwether.machine.keyspace.KeptTotals;
+import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.redis.RedisCommands;
 

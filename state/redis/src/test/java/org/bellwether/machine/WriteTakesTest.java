@@ -10,7 +10,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.machine.call.PopRelease;
-import org.bellwether.machine.keyspace.KeptTotals;
+import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.redis.CallingMachine;

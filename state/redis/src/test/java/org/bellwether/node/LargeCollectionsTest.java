@@ -19,7 +19,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
-import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;

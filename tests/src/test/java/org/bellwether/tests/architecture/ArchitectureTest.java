@@ -78,29 +78,44 @@ class ArchitectureTest {
                     .outside(JDK, "org.rocksdb.."),
             module("machine.tree").uses("api").outside(JDK),
             module("machine.number").outside(JDK),
-            module("machine.keyspace").uses("jobs").uses("memory")
-                    .uses("machine.tree", "request", "fields", "storage", "api")
+            module("machine.history").uses("api", "fields", "storage").outside(JDK),
+            module("machine.rows")
+                    .uses("api", "fields", "machine.history", "machine.tree", "storage")
+                    .outside(JDK),
+            module("machine.removals").uses("api", "machine.rows", "storage").outside(JDK),
+            module("machine.keyspace")
+                    .uses("api", "fields", "jobs", "machine.history", "machine.removals",
+                            "machine.rows", "machine.tree", "memory", "request", "storage")
+                    .outside(JDK),
+            module("machine.views")
+                    .uses("api", "machine.history", "machine.keyspace", "machine.rows", "storage")
                     .outside(JDK),
             module("machine.mutation")
-                    .uses("fields", "machine.keyspace", "machine.tree", "storage", "api")
+                    .uses("api", "fields", "machine.history", "machine.keyspace", "machine.rows",
+                            "machine.tree", "storage")
                     .outside(JDK),
-            module("machine.scope").uses("jobs").uses("fields")
-                    .uses("machine.mutation", "machine.keyspace", "machine.tree", "storage", "api")
+            module("machine.scope")
+                    .uses("api", "fields", "jobs", "machine.keyspace", "machine.mutation",
+                            "machine.rows", "machine.tree", "storage")
                     .outside(JDK),
-            module("machine.call").uses("jobs", "machine.mutation", "storage")
-                    .uses("request", "machine.scope", "machine.keyspace", "machine.tree", "fields",
-                            "api")
+            module("machine.call")
+                    .uses("api", "fields", "jobs", "machine.keyspace", "machine.mutation",
+                            "machine.rows", "machine.scope", "machine.tree", "request", "storage")
                     .outside(JDK),
-            module("machine.range").uses("machine.keyspace", "storage", "api").outside(JDK),
+            module("machine.range")
+                    .uses("api", "machine.history", "machine.keyspace", "machine.views", "storage")
+                    .outside(JDK),
             module("machine.redelivery")
-                    .uses("jobs", "storage", "machine.call", "machine.scope", "machine.keyspace",
-                            "machine.tree", "machine.mutation", "request", "fields", "api")
+                    .uses("api", "fields", "jobs", "machine.call", "machine.keyspace",
+                            "machine.mutation", "machine.rows", "machine.scope", "machine.tree",
+                            "request", "storage")
                     .outside(JDK),
-            module("machine").uses("jobs", "machine.redelivery").uses("memory")
-                    .uses("machine.range")
-                    .uses("machine.call", "machine.scope", "machine.keyspace", "machine.tree",
-                            "machine.mutation", "machine.number", "request", "fields", "storage",
-                            "api")
+            module("machine")
+                    .uses("api", "fields", "jobs", "machine.call", "machine.history",
+                            "machine.keyspace", "machine.mutation", "machine.number",
+                            "machine.range", "machine.redelivery", "machine.removals",
+                            "machine.rows", "machine.scope", "machine.tree", "machine.views",
+                            "memory", "request", "storage")
                     .outside(JDK),
             module("redis.glob").uses("api").outside(JDK),
             module("redis.rdb").outside(JDK),
@@ -144,79 +159,145 @@ class ArchitectureTest {
                             "log", "disk",
                             "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.state").uses("jobs").uses("memory").uses("machine.range")
-                    .uses("request",
-                            "node.log", "node.requests", "node.context", "node.config", "node.loop",
-                            "transport", "machine", "machine.keyspace", "machine.tree", "storage",
-                            "raft", "api")
+            module("node.background")
+                    .uses("api", "machine.tree", "node.config", "node.context", "node.loop",
+                            "node.requests", "raft", "storage")
                     .outside(JDK, SLF4J),
-            module("node.membership").uses("request", "memory")
-                    .uses("node.state", "node.log", "node.requests", "node.context", "node.config",
-                            "node.loop", "transport", "storage", "log", "raft", "api")
-                    .outside(JDK, SLF4J),
-            module("node.watches").uses("memory")
-                    .uses("node.requests", "node.context", "node.loop", "machine",
-                            "machine.keyspace", "api")
+            module("node.scans")
+                    .uses("api", "machine", "machine.keyspace", "machine.range", "machine.rows",
+                            "machine.tree", "machine.views", "memory", "node.background",
+                            "node.context", "node.loop", "node.requests", "raft", "storage")
                     .outside(JDK),
-            module("node.reads").uses("node.watches")
-                    .uses("request", "machine.call", "node.requests", "node.context", "node.config",
-                            "node.loop", "machine",
-                            "machine.keyspace", "machine.tree", "storage", "raft", "api")
+            module("node.snapshots")
+                    .uses("api", "machine.keyspace", "node.background", "node.config",
+                            "node.context", "node.log", "node.loop", "raft", "request", "storage",
+                            "transport")
                     .outside(JDK, SLF4J),
-            module("node.writes").uses("memory").uses("node.state", "node.queues")
-                    .uses("request", "machine.call", "node.membership", "node.requests",
-                            "node.context", "node.config",
-                            "node.loop", "transport", "machine", "machine.keyspace", "machine.tree",
-                            "storage", "log", "raft", "api")
-                    .outside(JDK, SLF4J),
-            module("node.waits").uses("jobs").uses("node.requests")
-                    .uses("request", "machine.scope", "fields", "node.config", "node.loop",
-                            "transport", "machine",
-                            "machine.call", "machine.keyspace", "machine.tree", "api")
+            module("node.eviction")
+                    .uses("api", "jobs", "machine", "machine.history", "machine.keyspace",
+                            "machine.rows", "machine.views", "memory", "node.background",
+                            "node.config", "node.context", "node.loop", "node.scans", "raft",
+                            "request", "storage", "transport")
                     .outside(JDK),
-            module("node.redelivery").uses("jobs")
-                    .uses("node.context", "node.config", "node.loop", "transport",
-                            "machine", "machine.call", "machine.keyspace", "request", "fields",
-                            "storage",
-                            "raft", "api")
+            module("node.checksums")
+                    .uses("api", "machine", "machine.keyspace", "node.background", "node.config",
+                            "node.context", "node.log", "node.loop", "node.snapshots", "raft",
+                            "storage", "transport")
+                    .outside(JDK),
+            module("node.state")
+                    .uses("api", "machine", "machine.keyspace", "machine.range", "memory",
+                            "node.background", "node.checksums", "node.config", "node.context",
+                            "node.eviction", "node.log", "node.loop", "node.requests",
+                            "node.scans", "node.snapshots", "raft", "storage", "transport")
+                    .outside(JDK),
+            module("node.time")
+                    .uses("api", "machine", "machine.keyspace", "node.config", "node.context",
+                            "node.loop", "node.requests", "node.scans", "node.state", "raft",
+                            "request", "storage", "transport")
+                    .outside(JDK),
+            module("node.membership")
+                    .uses("api", "log", "memory", "node.checksums", "node.config", "node.context",
+                            "node.log", "node.loop", "node.requests", "node.snapshots",
+                            "node.state", "node.time", "raft", "request", "storage", "transport")
                     .outside(JDK, SLF4J),
-            module("node.queues").uses("jobs")
-                    .uses("node.state", "node.context", "node.loop", "transport",
-                            "machine", "machine.call", "machine.keyspace", "machine.scope",
-                            "machine.tree",
-                            "request", "storage", "memory", "fields", "raft", "api")
+            module("node.watches")
+                    .uses("api", "machine", "machine.history", "machine.keyspace", "machine.views",
+                            "memory", "node.context", "node.loop", "node.requests")
+                    .outside(JDK),
+            module("node.reads")
+                    .uses("api", "machine", "machine.call", "machine.keyspace", "machine.rows",
+                            "machine.tree", "node.config", "node.context", "node.loop",
+                            "node.requests", "node.watches", "raft", "request", "storage")
                     .outside(JDK, SLF4J),
-            module("node").uses("memory").uses("node.watches", "node.redelivery", "node.queues")
-                    .uses("request", "node.waits", "node.writes", "node.reads", "node.membership",
-                            "node.state", "node.log", "node.requests", "node.context",
-                            "node.config", "node.loop", "transport", "machine", "machine.keyspace",
-                            "machine.tree", "storage", "log", "raft", "api")
+            module("node.leases")
+                    .uses("api", "machine", "machine.keyspace", "machine.rows", "node.context",
+                            "node.requests", "raft", "request", "transport")
+                    .outside(JDK),
+            module("node.writes")
+                    .uses("api", "fields", "log", "machine", "machine.call", "machine.keyspace",
+                            "machine.rows", "machine.tree", "machine.views", "memory",
+                            "node.background", "node.config", "node.context", "node.eviction",
+                            "node.leases", "node.loop", "node.membership", "node.queues",
+                            "node.requests", "raft", "request", "storage", "transport")
+                    .outside(JDK),
+            module("node.shutdown")
+                    .uses("api", "node.context", "node.loop", "node.writes", "raft")
+                    .outside(JDK),
+            module("node.waits")
+                    .uses("api", "fields", "jobs", "machine", "machine.call", "machine.rows",
+                            "machine.scope", "machine.tree", "node.config", "node.loop",
+                            "node.requests", "request", "transport")
+                    .outside(JDK),
+            module("node.redelivery")
+                    .uses("api", "fields", "jobs", "machine", "machine.call", "machine.keyspace",
+                            "machine.rows", "node.config", "node.context", "node.loop", "raft",
+                            "request", "storage", "transport")
+                    .outside(JDK, SLF4J),
+            module("node.queues")
+                    .uses("api", "fields", "jobs", "machine", "machine.call", "machine.keyspace",
+                            "machine.rows", "machine.scope", "machine.tree", "machine.views",
+                            "memory", "node.background", "node.context", "node.loop", "raft",
+                            "request", "storage", "transport")
+                    .outside(JDK, SLF4J),
+            module("node")
+                    .uses("api", "log", "machine", "machine.history", "machine.keyspace",
+                            "machine.rows", "machine.tree", "memory", "node.background",
+                            "node.checksums", "node.config", "node.context", "node.eviction",
+                            "node.log", "node.loop", "node.membership", "node.queues",
+                            "node.reads", "node.redelivery", "node.requests", "node.shutdown",
+                            "node.snapshots", "node.state", "node.time", "node.waits",
+                            "node.watches", "node.writes", "raft", "request", "storage",
+                            "transport")
                     .outside(JDK, SLF4J),
             module("legacy")
-                    .uses("node.writes", "node.membership", "node.requests", "node.context",
-                            "machine", "machine.call", "machine.keyspace", "machine.tree",
-                            "request", "storage", "log", "raft", "api")
+                    .uses("api", "log", "machine", "machine.call", "machine.keyspace",
+                            "machine.rows", "machine.tree", "node.context", "node.membership",
+                            "node.requests", "node.writes", "raft", "request", "storage")
                     .outside(JDK),
             module("archive.resp")
                     .uses("redis.dump", "redis.rdb", "redis.toolkit", "machine.number", "api")
                     .outside(JDK, JDK_SECURITY),
+            module("archive.importing.commands")
+                    .uses("api", "archive.resp", "machine.number", "redis.dump", "redis.hash",
+                            "redis.stream", "redis.toolkit", "redis.zset")
+                    .outside(JDK),
             module("archive.importing")
-                    .uses("archive.resp", "redis", "redis.command", "redis.dump", "redis.glob",
-                            "redis.hash", "redis.key", "redis.rdb",
-                            "redis.stream", "redis.toolkit", "redis.zset", "machine.number", "api")
-                    .outside(JDK, JDK_SECURITY, HASH4J),
+                    .uses("api", "archive.importing.commands", "archive.resp", "machine.number",
+                            "redis.dump", "redis.toolkit")
+                    .outside(JDK),
+            module("archive.importing.source")
+                    .uses("api", "archive.importing", "archive.resp", "machine.number",
+                            "redis.dump", "redis.key", "redis.rdb")
+                    .outside(JDK, JDK_SECURITY),
+            module("archive.importing.copy")
+                    .uses("api", "archive.importing", "archive.importing.commands",
+                            "archive.importing.source", "archive.resp", "machine.number", "redis",
+                            "redis.command", "redis.dump", "redis.glob", "redis.hash",
+                            "redis.stream", "redis.toolkit", "redis.zset")
+                    .outside(JDK),
+            module("archive.importing.files")
+                    .uses("api", "archive.importing", "archive.importing.commands",
+                            "archive.importing.copy", "archive.importing.source", "archive.resp",
+                            "redis.dump", "redis.rdb", "redis.toolkit")
+                    .outside(JDK),
+            module("archive.importing.live")
+                    .uses("api", "archive.importing", "archive.importing.commands",
+                            "archive.importing.copy", "archive.importing.source", "archive.resp",
+                            "machine.number", "redis.dump", "redis.hash", "redis.rdb",
+                            "redis.stream", "redis.zset")
+                    .outside(JDK, HASH4J),
             module("archive.exporting")
-                    .uses("archive.resp", "redis.dump", "redis.toolkit", "node", "machine.keyspace",
-                            "storage", "api")
+                    .uses("api", "archive.resp", "machine.keyspace", "machine.rows",
+                            "machine.views", "node", "redis.dump", "redis.toolkit", "storage")
                     .outside(JDK, SLF4J),
             module("archive.backups.store").uses("memory").uses("disk", "text")
                     .outside(JDK, JDK_SECURITY, "software.amazon.awssdk.."),
             module("archive.backups.format")
                     .uses("archive.backups.store", "text", "storage", "raft", "api")
                     .outside(JDK, JDK_SECURITY),
-            module("archive.backups").uses("checks").uses("memory")
-                    .uses("archive.backups.format", "archive.backups.store", "node.state",
-                            "storage", "log", "raft", "api")
+            module("archive.backups")
+                    .uses("api", "archive.backups.format", "archive.backups.store", "checks",
+                            "log", "memory", "node.snapshots", "raft", "storage")
                     .outside(JDK, SLF4J),
             module("frontend.connections").uses("memory").uses("request", "api").outside(JDK,
                     "com.sun.management",
@@ -312,38 +393,36 @@ class ArchitectureTest {
                     .uses("resp.config", "http", "frontend.tls", "frontend.security",
                             "frontend.connections", "node.config", "storage.rocksdb", "api")
                     .outside(JDK, "com.sun.management.."),
-            module("server.folder").uses("memory", "node.log")
-                    .uses("server.config", "server.transport", "frontend.tls", "frontend.security",
-                            "node.state", "node.config", "transport", "machine.keyspace",
-                            "storage.rocksdb", "storage", "log", "disk", "raft", "api")
+            module("server.folder")
+                    .uses("api", "disk", "frontend.security", "frontend.tls", "log",
+                            "machine.keyspace", "machine.rows", "memory", "node.checksums",
+                            "node.config", "node.log", "raft", "server.config", "server.transport",
+                            "storage", "storage.rocksdb", "transport")
                     .outside(JDK, SLF4J, "com.fasterxml.uuid.."),
-            module("server.offline").uses("legacy", "archive.backups", "archive.backups.format")
-                    .uses("redis", "machine.call", "request", "server.folder", "server.config",
-                            "server.transport", "frontend.security",
-                            "node.log", "node.config", "transport", "machine", "machine.keyspace",
-                            "storage.rocksdb", "storage", "log", "disk", "raft", "api")
+            module("server.offline")
+                    .uses("api", "archive.backups", "archive.backups.format", "disk",
+                            "frontend.security", "legacy", "log", "machine", "machine.call",
+                            "machine.history", "machine.keyspace", "node.config", "node.log",
+                            "raft", "redis", "request", "server.config", "server.folder",
+                            "server.transport", "storage", "storage.rocksdb", "transport")
                     .outside(JDK, SLF4J),
             module("server.debug").uses("http.exchange", "api").outside(JDK, "com.sun.management..",
                     "jdk.jfr.."),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
                     "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
-            module("server").uses("jobs").uses("checks").uses("server.declared", "node.bootstrap")
-                    .uses("memory")
-                    .uses("node.redelivery", "legacy", "node.writes", "server.debug")
-                    .uses("node.queues", "machine.keyspace")
-                    .uses("archive.exporting", "archive.backups", "http.exchange",
-                            "resp.statistics")
-                    .uses("redis", "machine.call", "request", "server.folder", "server.config",
-                            "server.transport", "server.metrics", "frontend",
-                            "frontend.loop", "resp", "resp.connection", "resp.session",
-                            "resp.config", "http",
-                            "http.routes", "frontend.tls", "frontend.security",
-                            "frontend.connections", "node", "node.state", "node.log",
-                            "node.context",
-                            "node.config", "node.loop", "transport", "machine", "storage.rocksdb",
-                            "storage", "log", "raft", "api")
-                    .outside(JDK, "com.sun.management..", SLF4J, NETTY,
-                            "com.fasterxml.uuid.."),
+            module("server")
+                    .uses("api", "archive.backups", "archive.exporting", "checks", "frontend",
+                            "frontend.connections", "frontend.loop", "frontend.security",
+                            "frontend.tls", "http", "http.exchange", "http.routes", "jobs",
+                            "legacy", "log", "machine", "machine.call", "memory", "node",
+                            "node.bootstrap", "node.checksums", "node.config", "node.context",
+                            "node.log", "node.loop", "node.queues", "node.redelivery",
+                            "node.snapshots", "node.writes", "raft", "redis", "request", "resp",
+                            "resp.config", "resp.connection", "resp.session", "resp.statistics",
+                            "server.config", "server.debug", "server.declared", "server.folder",
+                            "server.metrics", "server.transport", "storage", "storage.rocksdb",
+                            "transport")
+                    .outside(JDK, "com.sun.management..", SLF4J, NETTY, "com.fasterxml.uuid.."),
             module("etcd.proto").outside(JDK, PROTOBUF),
             etcdPart("etcd.rpc").uses("memory").uses("frontend", "frontend.tls")
                     .outside(JDK_SECURITY, "javax.naming..", SLF4J, NETTY),
@@ -362,14 +441,30 @@ class ArchitectureTest {
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("redis", "simulation.history", "api")
                     .outside(JDK),
-            module("simulation").uses("jobs")
-                    .uses("node.redelivery", "node.membership", "legacy", "fields")
-                    .uses("redis", "machine.call", "request", "simulation.collections",
-                            "simulation.history", "node", "node.writes",
-                            "node.reads", "node.state", "node.context", "node.config", "node.loop",
-                            "transport", "machine", "machine.keyspace", "machine.tree", "storage",
-                            "log", "disk", "raft", "api")
-                    .outside(JDK, SLF4J),
+            module("simulation.world").uses("api", "disk", "node.loop", "storage").outside(JDK),
+            module("simulation.invariants")
+                    .uses("api", "log", "machine.keyspace", "machine.rows", "machine.tree", "raft",
+                            "request", "simulation.world", "storage", "transport")
+                    .outside(JDK),
+            module("simulation.cluster")
+                    .uses("api", "disk", "legacy", "log", "machine", "machine.call", "node",
+                            "node.checksums", "node.config", "node.context", "node.loop",
+                            "node.writes", "raft", "redis", "request", "simulation.invariants",
+                            "simulation.world", "storage", "transport")
+                    .outside(JDK),
+            module("simulation.clients")
+                    .uses("api", "fields", "jobs", "machine", "machine.call", "machine.keyspace",
+                            "machine.rows", "node", "node.redelivery", "raft", "redis", "request",
+                            "simulation.cluster", "simulation.collections", "simulation.history",
+                            "simulation.invariants", "simulation.world")
+                    .outside(JDK),
+            module("simulation")
+                    .uses("api", "disk", "log", "node", "node.checksums", "node.config",
+                            "node.loop", "node.membership", "node.reads", "node.redelivery",
+                            "node.writes", "raft", "request", "simulation.clients",
+                            "simulation.cluster", "simulation.history", "simulation.invariants",
+                            "simulation.world", "storage", "transport")
+                    .outside(JDK),
             module("cli.terminal").uses("server.config").outside(JDK),
             cliPart("cli.options").uses("archive.backups", "archive.backups.store")
                     .uses("server.config", "frontend.tls", "frontend.security"),
@@ -395,10 +490,10 @@ class ArchitectureTest {
                             "frontend.security", "text", "frontend", "etcd")
                     .outside(SLF4J),
             cliPart("cli.standin")
-                    .uses("cli.options", "node.config", "cli.moving", "redis.dump", "redis.rdb")
-                    .uses("cli.serve", "server", "server.folder", "server.config", "disk")
-                    .uses("archive.importing", "archive.resp", "resp.config", "frontend.tls",
-                            "frontend.security")
+                    .uses("archive.importing", "archive.importing.files", "archive.resp",
+                            "cli.moving", "cli.options", "cli.serve", "disk", "frontend.security",
+                            "frontend.tls", "node.config", "redis.dump", "redis.rdb",
+                            "resp.config", "server", "server.config", "server.folder")
                     .outside(JDK_SECURITY, "org.slf4j.."),
             commands("cli.keys").uses("frontend.json").outside("io.avaje.."),
             commands("cli.kubernetes").uses("frontend.tls", "frontend.security"),
@@ -413,14 +508,16 @@ class ArchitectureTest {
                             "storage", "raft")
                     .uses("server.offline", "server.folder", "server.config"),
             commands("cli.moving")
-                    .uses("archive.importing", "archive.resp", "redis.dump", "redis.rdb",
-                            "server.folder", "frontend.tls", "etcd.importing")
+                    .uses("archive.importing", "archive.importing.files", "archive.importing.live",
+                            "archive.importing.source", "archive.resp", "etcd.importing",
+                            "frontend.tls", "redis.dump", "redis.rdb", "server.folder")
                     .outside(JDK_SECURITY),
-            cliPart("cli").uses("cli.coordination", "cli.moving", "cli.backup", "cli.security",
-                    "cli.membership", "cli.kubernetes", "cli.standin", "cli.logging",
-                    "cli.monitoring", "cli.debug",
-                    "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
-                    "server.config"));
+            cliPart("cli")
+                    .uses("cli.backup", "cli.coordination", "cli.debug", "cli.dev", "cli.keys",
+                            "cli.kubernetes", "cli.logging", "cli.membership", "cli.monitoring",
+                            "cli.moving", "cli.options", "cli.security", "cli.serve",
+                            "cli.standin", "server", "server.config", "simulation",
+                            "simulation.world"));
 
     private static Module etcdPart(String name) {
         return module(name).uses("etcd.proto", "frontend.connections", "frontend.security", "api")
@@ -453,8 +550,8 @@ class ArchitectureTest {
 
     private static Module redisPart(String name) {
         return module(name).uses("jobs", "redis.toolkit", "machine.call", "machine.scope",
-                "machine.keyspace", "machine.tree", "machine.number", "request", "storage", "api")
-                .outside(JDK);
+                "machine.keyspace", "machine.rows", "machine.tree", "machine.number", "request",
+                "storage", "api").outside(JDK);
     }
 
     /// A family of Redis commands.
@@ -560,7 +657,7 @@ class ArchitectureTest {
     void onlyTheWiringKnowsTheLegacyRules() {
         noClasses()
                 .that(resideOutsideOfPackages(ROOT + ".legacy", ROOT + ".server",
-                        ROOT + ".server.offline", ROOT + ".simulation"))
+                        ROOT + ".server.offline", ROOT + ".simulation.."))
                 .should().dependOnClassesThat().resideInAPackage(ROOT + ".legacy").check(OURS);
     }
 
@@ -619,7 +716,7 @@ class ArchitectureTest {
         noClasses()
                 .that(resideOutsideOfPackages(ROOT + ".machine", ROOT + ".machine.keyspace",
                         ROOT + ".storage",
-                        ROOT + ".simulation"))
+                        ROOT + ".simulation.."))
                 .should().callMethodWhere(Predicates.target(describe("RowStorage.commit",
                         target -> target.getName().equals("commit")
                                 && target.getOwner().isAssignableTo(RowStorage.class))))

@@ -126,7 +126,8 @@ public enum KillPoint {
             "server.folder.NewLogFolder.putInPlace", "",
             "the log of the node is complete, but not renamed"),
 
-    SNAPSHOT_PART_LEAVES(Scenario.SNAPSHOT, Role.LEADER, "node.state.SnapshotSource.send", "", 3,
+    SNAPSHOT_PART_LEAVES(Scenario.SNAPSHOT, Role.LEADER, "node.snapshots.SnapshotSource.send", "",
+            3,
             "the leader has read a part of the snapshot, and is about to send it"),
 
     SNAPSHOT_PART_STORED(Scenario.SNAPSHOT, Role.FOLLOWER, "storage.rocksdb.RocksRestore.put", "",

@@ -19,9 +19,9 @@ import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.resp.RespScripts;
-import org.bellwether.simulation.ScriptLanguage;
-import org.bellwether.simulation.ScriptLanguage.ScriptEnd;
-import org.bellwether.simulation.ScriptLanguage.SingleKeyScript;
+import org.bellwether.simulation.clients.ScriptLanguage;
+import org.bellwether.simulation.clients.ScriptLanguage.ScriptEnd;
+import org.bellwether.simulation.clients.ScriptLanguage.SingleKeyScript;
 import org.bellwether.simulation.history.Operation;
 import org.bellwether.simulation.history.Operation.Kind;
 

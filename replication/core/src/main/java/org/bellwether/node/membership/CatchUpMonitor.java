@@ -8,7 +8,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.context.EventLog;
-import org.bellwether.node.state.SnapshotSource;
+import org.bellwether.node.snapshots.SnapshotSource;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;

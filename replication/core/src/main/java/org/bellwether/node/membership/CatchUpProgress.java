@@ -2,7 +2,7 @@ package org.bellwether.node.membership;
 
 import java.time.Duration;
 import org.bellwether.api.CatchUp;
-import org.bellwether.node.state.SnapshotSource;
+import org.bellwether.node.snapshots.SnapshotSource;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the progress of one node that catches up, in bytes of a snapshot, if it needs one, and of the log. Writes

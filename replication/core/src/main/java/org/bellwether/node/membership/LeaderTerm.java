@@ -5,9 +5,9 @@ import java.util.List;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.state.ClusterTime;
-import org.bellwether.node.state.ExpiryPace;
-import org.bellwether.node.state.MachineUpgrade;
+import org.bellwether.node.time.ClusterTime;
+import org.bellwether.node.time.ExpiryPace;
+import org.bellwether.node.time.MachineUpgrade;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
 

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.memory.MemoryUse;

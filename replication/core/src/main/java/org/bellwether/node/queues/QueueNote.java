@@ -4,7 +4,7 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 
 /// The stored record of a queue, for later leaders; see `docs/formats.md`. The times are
 /// [org.bellwether.storage.Stamp#elapsedMillis].

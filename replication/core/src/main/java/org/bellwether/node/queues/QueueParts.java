@@ -2,7 +2,7 @@ package org.bellwether.node.queues;
 
 import java.util.function.ToIntFunction;
 import org.bellwether.api.Limits;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;

@@ -3,11 +3,11 @@ package org.bellwether.node.queues;
 import java.util.List;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KnownQueueRows;
-import org.bellwether.machine.keyspace.Location;
-import org.bellwether.machine.keyspace.ValueType;
-import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.ValueType;
+import org.bellwether.machine.views.ViewKeyspace;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 

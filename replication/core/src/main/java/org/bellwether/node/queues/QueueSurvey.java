@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.machine.keyspace.KnownQueueRows;
-import org.bellwether.node.state.BackgroundThread;
+import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.View;

@@ -8,8 +8,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LargeStrings;
+import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 

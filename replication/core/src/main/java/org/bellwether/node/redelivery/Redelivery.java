@@ -22,7 +22,7 @@ import org.bellwether.jobs.QueueRole;
 import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.call.PopRelease;
-import org.bellwether.machine.keyspace.KeptTotals;
+import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.redelivery.PopDelivery.State;
 import org.bellwether.raft.Raft;

@@ -19,15 +19,34 @@ import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.checksums.Divergence;
+import org.bellwether.node.checksums.RepairParts;
+import org.bellwether.node.checksums.TableComparisons;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
+import org.bellwether.node.eviction.Eviction;
 import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.node.requests.TimeoutCheck;
+import org.bellwether.node.scans.FlushedKeys;
+import org.bellwether.node.scans.KeyScans;
+import org.bellwether.node.scans.Listings;
+import org.bellwether.node.scans.NodeStatistics;
+import org.bellwether.node.scans.RangeIndexer;
+import org.bellwether.node.scans.RangeScans;
+import org.bellwether.node.scans.RowCensus;
+import org.bellwether.node.scans.SlowReads;
+import org.bellwether.node.snapshots.Backups;
+import org.bellwether.node.snapshots.Checkpointer;
+import org.bellwether.node.snapshots.CommittedLog;
+import org.bellwether.node.snapshots.SnapshotFetch;
+import org.bellwether.node.snapshots.SnapshotSource;
+import org.bellwether.node.snapshots.TableFlusher;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SnapshotStorage;
@@ -119,7 +138,7 @@ public final class StateMaintenance {
         return new KeyView(storage.view(), catalog);
     }
 
-    FlushedKeys flushedKeys() {
+    public FlushedKeys flushedKeys() {
         return flushedKeys;
     }
 

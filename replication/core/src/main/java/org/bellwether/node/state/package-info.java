@@ -1,4 +1,4 @@
-/// The tables as a whole: start, checkpoints, snapshots, backups, comparison and repair.
+/// Connects the tasks that work on the tables as a whole: scans, eviction, snapshots and checksums.
 @NullMarked
 package org.bellwether.node.state;
 

@@ -10,7 +10,7 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;

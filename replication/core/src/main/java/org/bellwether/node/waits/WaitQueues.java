@@ -24,7 +24,7 @@ import org.bellwether.api.WaitingCall;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.RequestId;

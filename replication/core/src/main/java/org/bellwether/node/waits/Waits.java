@@ -11,7 +11,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;

@@ -14,7 +14,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.HistoryCursor;
+import org.bellwether.machine.views.HistoryCursor;
 
 /// Reads the history from this node's tables, on the loop. The watchers share its decoded pages, and
 /// those that ask the same share one result.

@@ -9,7 +9,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.RowChanges;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.state.Eviction;
+import org.bellwether.node.eviction.Eviction;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;

@@ -9,6 +9,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.leases.LeaseKeeper;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Raft;

@@ -21,6 +21,7 @@ import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.memory.Reservation;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.leases.LeaseTimers;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.LeaderTerm;

@@ -11,13 +11,13 @@ import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
+import org.bellwether.node.eviction.Eviction;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.queues.QueueMonitor;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.requests.UnknownOutcomes;
-import org.bellwether.node.state.Eviction;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.Transport;
 

@@ -4,6 +4,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
+import org.bellwether.node.leases.LeaseSafeguards;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.raft.Position;

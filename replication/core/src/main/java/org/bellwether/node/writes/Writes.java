@@ -17,6 +17,7 @@ import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.leases.LeaseKeeper;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingWrite;
@@ -95,7 +96,7 @@ public final class Writes {
     }
 
     /// Whether a caller still waits for an outcome.
-    boolean hasUnanswered() {
+    public boolean hasUnanswered() {
         return isWaiting() || stages.hasExecutedCallers() || !sent.isEmpty();
     }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.bellwether.node.state.SnapshotSource;
+import org.bellwether.node.snapshots.SnapshotSource;
 import org.junit.jupiter.api.Test;
 
 class CatchUpProgressTest {

@@ -5,7 +5,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.jobs.QueueRole;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import org.bellwether.api.RedisSignature;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.jobs.QueueRole;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.jspecify.annotations.Nullable;
 

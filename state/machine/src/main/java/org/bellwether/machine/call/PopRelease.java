@@ -13,7 +13,7 @@ import org.bellwether.api.WaitForm;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.PopId;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.request.RulesVersion;

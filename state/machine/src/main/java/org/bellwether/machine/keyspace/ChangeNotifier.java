@@ -11,6 +11,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.memory.HeapSizes;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;

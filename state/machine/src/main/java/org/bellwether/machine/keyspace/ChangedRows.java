@@ -12,6 +12,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.machine.history.Histories;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.memory.HeapSizes;

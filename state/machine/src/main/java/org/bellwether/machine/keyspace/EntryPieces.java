@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.StorageDamagedException;
 import org.jspecify.annotations.Nullable;

@@ -10,6 +10,8 @@ import org.bellwether.api.WatchEvent;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ItemFields;
+import org.bellwether.machine.history.HistoryExtent;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.Stamp;
 
 /// One row of a history: consecutive changes of one entry of the log.
@@ -50,7 +52,7 @@ public record HistoryPage(HistoryPosition last, long millis, Bytes content) {
     /// page. The search begins at the newest, where most watchers are.
     ///
     /// @param lastOf returns [#last] of a page
-    static long firstAfter(HistoryExtent history, HistoryPosition position,
+    public static long firstAfter(HistoryExtent history, HistoryPosition position,
             LongFunction<HistoryPosition> lastOf) {
         long low = history.firstPage();
         long high = history.nextPage();

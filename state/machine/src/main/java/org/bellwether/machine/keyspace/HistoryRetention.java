@@ -7,6 +7,12 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
+import org.bellwether.machine.history.CompactionMark;
+import org.bellwether.machine.history.Histories;
+import org.bellwether.machine.history.HistoryExtent;
+import org.bellwether.machine.history.HistoryRoutes;
+import org.bellwether.machine.history.KeySelector;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.Stamp;
 
 /// Decides which pages of the histories go, by their age, their size and the last compaction.

@@ -8,8 +8,16 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
-import org.bellwether.machine.keyspace.HistoryExtents.Group;
-import org.bellwether.machine.keyspace.HistoryRoutes.Route;
+import org.bellwether.machine.history.CompactionMark;
+import org.bellwether.machine.history.Histories;
+import org.bellwether.machine.history.HistoryExtent;
+import org.bellwether.machine.history.HistoryExtents;
+import org.bellwether.machine.history.HistoryExtents.Group;
+import org.bellwether.machine.history.HistoryRoutes;
+import org.bellwether.machine.history.HistoryRoutes.Route;
+import org.bellwether.machine.history.KeySelector;
+import org.bellwether.machine.history.UnrecordedKeys;
+import org.bellwether.machine.rows.RowKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the [Histories] of version 6 (`docs/formats.md`). The head, the routes and each group of

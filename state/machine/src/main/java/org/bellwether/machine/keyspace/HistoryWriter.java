@@ -17,6 +17,10 @@ import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
+import org.bellwether.machine.history.Histories;
+import org.bellwether.machine.history.HistoryExtent;
+import org.bellwether.machine.history.KeySelector;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 

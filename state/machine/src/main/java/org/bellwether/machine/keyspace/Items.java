@@ -5,6 +5,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Item;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.rows.CollectionRow;
 import org.jspecify.annotations.Nullable;
 
 /// Makes an [Item] of a stored row.

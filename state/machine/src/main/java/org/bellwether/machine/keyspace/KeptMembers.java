@@ -8,6 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.fields.PopId;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.RowKeys;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Work;
 
 /// The index of the sorted-set members among the [KeptPops], by queue and digest. A member returns

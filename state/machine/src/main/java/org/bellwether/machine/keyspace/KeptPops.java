@@ -9,6 +9,10 @@ import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.RowKeys;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,9 @@ import org.bellwether.api.KeyRange;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.WatchEvent;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.StorageDamagedException;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +110,7 @@ public interface Keyspace {
     }
 
     /// Whether the key may have changed after a revision, although it looks as it did then. Only
-    /// the keys of a write know their [HiddenChanges].
+    /// the keys of a write know their `HiddenChanges`.
     default boolean hasHiddenChange(Location key, Revision since) {
         return false;
     }

@@ -4,6 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 

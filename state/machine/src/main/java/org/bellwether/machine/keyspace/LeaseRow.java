@@ -5,6 +5,8 @@ import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Traits;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.machine.history.RevisionGap;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,7 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
         return new LeaseRow(id, in.i64(), in.i64(), in.text(), in.i32(), in.i32(), in.i32());
     }
 
-    /// @param slot less than [SideRows#leases]
+    /// @param slot less than `SideRows.leases`
     public static long idAt(Keyspace keyspace, int slot) {
         return new FieldReader(keyspace.required(RowKeys.ofLeaseSlot(slot)).array()).i64();
     }

@@ -1,6 +1,7 @@
 package org.bellwether.machine.keyspace;
 
 import org.bellwether.api.Bytes;
+import org.bellwether.machine.rows.RowKeys;
 import org.jspecify.annotations.Nullable;
 
 /// The outcomes that the cluster remembers for [Once], each in a row that expires.

@@ -5,6 +5,10 @@ import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.RowKeys;
+import org.bellwether.machine.rows.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// Ties [KeptPops] to their queue, a list or a sorted set. It outlives the queue's key, which goes

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 

@@ -9,6 +9,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.storage.StorageDamagedException;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,9 @@ package org.bellwether.machine.keyspace;
 
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.StringPieces;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.request.RulesVersion;

@@ -2,6 +2,8 @@ package org.bellwether.machine.keyspace;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.ValueType;
 
 /// The elements that a pop has taken from one place of one queue.
 ///

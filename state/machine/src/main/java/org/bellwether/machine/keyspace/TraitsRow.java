@@ -7,13 +7,14 @@ import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ItemFields;
+import org.bellwether.machine.rows.RowKeys;
 import org.jspecify.annotations.Nullable;
 
 /// The [Traits] of one key, in a row beside the key's own.
 ///
 /// @param serial of its [LeaseRow]; 0 without one
 /// @param number of the key among those of its lease
-record TraitsRow(Traits traits, long serial, int number) {
+public record TraitsRow(Traits traits, long serial, int number) {
     /// Looks for no row in a cluster that has no traits.
     private static @Nullable TraitsRow find(Keyspace keyspace, Bytes rowKey) {
         if (keyspace.catalog().side.traits() == 0) return null;
@@ -21,7 +22,8 @@ record TraitsRow(Traits traits, long serial, int number) {
     }
 
     /// Returns whether a key of database 0 has a lease. It may block.
-    static boolean isLeased(Catalog catalog, Function<Bytes, @Nullable Versioned> rows, Bytes key) {
+    public static boolean isLeased(Catalog catalog, Function<Bytes, @Nullable Versioned> rows,
+            Bytes key) {
         if (catalog.side.leases() == 0) return false;
         var row = decode(rows.apply(RowKeys.ofTraits(catalog.rowKey(0, key))));
         return row != null && row.serial != 0;

@@ -5,6 +5,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.rows.RowKeys;
 import org.jspecify.annotations.Nullable;
 
 /// The pieces of a large string that no key has yet. They form the same tree as under a key, in a
@@ -33,7 +34,7 @@ public final class UploadedPieces {
         return LargeStrings.length(keyspace.row(RowKeys.ofUpload(id))) == length;
     }
 
-    /// Deletes the row, and returns its [CollectionRow] for a key; null if there is no row.
+    /// Deletes the row, and returns its `CollectionRow` for a key; null if there is no row.
     public static @Nullable Bytes take(ChangedKeyspace keyspace, UUID id) {
         var rowKey = RowKeys.ofUpload(id);
         var row = keyspace.row(rowKey);

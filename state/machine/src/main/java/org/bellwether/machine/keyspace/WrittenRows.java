@@ -3,6 +3,7 @@ package org.bellwether.machine.keyspace;
 import java.util.HashSet;
 import java.util.Set;
 import org.bellwether.api.Bytes;
+import org.bellwether.machine.rows.RowKeys;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of the rows that entries have written or deleted since some moment. If they become too

@@ -12,12 +12,12 @@ import org.bellwether.api.Traits;
 import org.bellwether.api.Upload;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.PopId;
-import org.bellwether.machine.keyspace.KeySelector;
-import org.bellwether.machine.keyspace.Location;
-import org.bellwether.machine.keyspace.RouteKind;
-import org.bellwether.machine.keyspace.SettingsFields;
+import org.bellwether.machine.history.KeySelector;
+import org.bellwether.machine.history.RouteKind;
 import org.bellwether.machine.keyspace.TakenElements;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.SettingsFields;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Element;
 import org.jspecify.annotations.Nullable;
 

@@ -11,16 +11,16 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Upload;
 import org.bellwether.fields.PopId;
+import org.bellwether.machine.history.KeySelector;
+import org.bellwether.machine.history.RouteKind;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
-import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeptPops;
-import org.bellwether.machine.keyspace.KeySelector;
-import org.bellwether.machine.keyspace.Location;
-import org.bellwether.machine.keyspace.RouteKind;
 import org.bellwether.machine.keyspace.ScriptPages;
-import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.TakenElements;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.StringPieces;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Element;
 
 /// One operation on keys or elements, as the log carries it under version 5 of the rules. The leader

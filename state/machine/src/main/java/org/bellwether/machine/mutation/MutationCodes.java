@@ -2,7 +2,7 @@ package org.bellwether.machine.mutation;
 
 import java.util.List;
 import org.bellwether.api.KeyChange.Kind;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 
 /// The numbers in encoded mutations; see `docs/formats.md`.
 final class MutationCodes {

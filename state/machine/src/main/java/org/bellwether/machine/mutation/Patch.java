@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.rows.CollectionRow;
 import org.jspecify.annotations.Nullable;
 
 /// A change of a string: it is cut or filled with zeros to `length`, and gets `bytes` at `offset`.

@@ -14,9 +14,9 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
-import org.bellwether.machine.keyspace.HistoryCursor;
 import org.bellwether.machine.keyspace.HistoryPage;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.views.HistoryCursor;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of a range that have changed since a revision, as they were then. Together with the

@@ -21,11 +21,11 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.history.RevisionGap;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.Keyspace;
-import org.bellwether.machine.keyspace.RevisionGap;
-import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.machine.views.ViewKeyspace;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 

@@ -12,8 +12,8 @@ import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.call.CallTable;
-import org.bellwether.machine.keyspace.Location;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.Poll;
 import org.bellwether.storage.Stamp;
 

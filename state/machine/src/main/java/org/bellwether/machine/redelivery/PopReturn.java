@@ -9,8 +9,8 @@ import org.bellwether.machine.keyspace.KeptMembers;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
-import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.Take;
 import org.bellwether.machine.tree.Work;
 

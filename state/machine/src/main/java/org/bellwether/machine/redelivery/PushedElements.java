@@ -8,9 +8,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.KeptPops;
-import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.Work;
 
 /// The elements that one write has pushed to lists with kept pops. If the same connection has

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.machine.keyspace.Location;
 import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
+import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.Work;
 

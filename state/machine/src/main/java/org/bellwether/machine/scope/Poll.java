@@ -1,7 +1,7 @@
 package org.bellwether.machine.scope;
 
-import org.bellwether.machine.keyspace.Location;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.ValueType;
 
 /// Reports that a client has asked a key for a job, whether there was one or not.
 ///

@@ -8,10 +8,10 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.KeyNote;
 import org.bellwether.machine.keyspace.Keyspace;
-import org.bellwether.machine.keyspace.StringPieces;
-import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.Patch;
+import org.bellwether.machine.rows.StringPieces;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StagedKeys.Slot;
 import org.jspecify.annotations.Nullable;
 

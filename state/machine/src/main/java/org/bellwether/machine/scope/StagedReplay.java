@@ -2,11 +2,11 @@ package org.bellwether.machine.scope;
 
 import java.util.ArrayList;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
-import org.bellwether.machine.keyspace.Location;
-import org.bellwether.machine.keyspace.StringPieces;
-import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.Patch;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.StringPieces;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StagedKeys.Slot;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.Work;

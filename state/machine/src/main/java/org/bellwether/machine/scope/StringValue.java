@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.SplitStrings;
-import org.bellwether.machine.keyspace.StringPieces;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.StringPieces;
+import org.bellwether.machine.rows.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// The string of one key, as one command sees and changes it. It is one row, or a tree of

@@ -1,7 +1,7 @@
 package org.bellwether.machine.scope;
 
-import org.bellwether.machine.keyspace.Location;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.Location;
+import org.bellwether.machine.rows.ValueType;
 
 /// Reports that a write has taken elements from a list, a sorted set or a stream, as a worker does.
 /// Only the leader knows of it.

@@ -1,6 +1,6 @@
 package org.bellwether.machine.scope;
 
-import org.bellwether.machine.keyspace.Location;
+import org.bellwether.machine.rows.Location;
 
 /// Is told of the elements that a command takes from a collection, while the leader executes it.
 public interface TakeListener {

@@ -1,7 +1,7 @@
 package org.bellwether.machine.call;
 
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.jspecify.annotations.Nullable;
 

@@ -10,6 +10,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.LazyList;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.views.AppliedKeyspace;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.TableChecksum;

@@ -15,6 +15,8 @@ import org.bellwether.api.Revision;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.TreeReader;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.machine.views.AppliedKeyspace;
+import org.bellwether.machine.views.ViewKeyspace;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;

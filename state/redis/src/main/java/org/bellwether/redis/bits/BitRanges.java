@@ -2,7 +2,7 @@ package org.bellwether.redis.bits;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.bellwether.machine.keyspace.StringPieces;
+import org.bellwether.machine.rows.StringPieces;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;

@@ -19,7 +19,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import org.bellwether.machine.call.Growth;
-import org.bellwether.machine.keyspace.StringPieces;
+import org.bellwether.machine.rows.StringPieces;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.CommandDefinition;

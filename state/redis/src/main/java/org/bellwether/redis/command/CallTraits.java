@@ -9,7 +9,7 @@ import org.bellwether.api.KeyUse;
 import org.bellwether.api.Step;
 import org.bellwether.api.WaitForm;
 import org.bellwether.machine.call.Growth;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 

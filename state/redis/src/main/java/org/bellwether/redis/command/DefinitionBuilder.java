@@ -11,7 +11,7 @@ import org.bellwether.api.Step;
 import org.bellwether.api.WaitForm;
 import org.bellwether.machine.call.CallCost;
 import org.bellwether.machine.call.Growth;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;

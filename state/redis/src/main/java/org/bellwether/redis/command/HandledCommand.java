@@ -14,7 +14,7 @@ import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.call.CallCost;
 import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.Growth;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyFormat;

@@ -13,7 +13,7 @@ import java.util.List;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.call.Growth;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandDefinition;

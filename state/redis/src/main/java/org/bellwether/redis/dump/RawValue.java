@@ -2,10 +2,10 @@ package org.bellwether.redis.dump;
 
 import java.util.Objects;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LargeStrings;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.TreeReader;
 import org.bellwether.redis.hash.HashField;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.TreeDifference;
 import org.bellwether.machine.tree.TreeReader;
 import org.bellwether.redis.collection.HashOrder;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.LongSummaryStatistics;
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.hash.HashField;
 import org.bellwether.redis.hash.StoredHash;

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.Invocation;

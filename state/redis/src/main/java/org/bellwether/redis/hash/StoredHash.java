@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.machine.scope.StoredCollection;

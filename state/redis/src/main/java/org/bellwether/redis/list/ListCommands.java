@@ -19,7 +19,7 @@ import java.util.List;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.WaitForm;
 import org.bellwether.jobs.QueueRole;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;

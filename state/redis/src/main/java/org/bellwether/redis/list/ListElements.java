@@ -3,7 +3,7 @@ package org.bellwether.redis.list;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.Work;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.TakenElements;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.redis.collection.BlockingTimeout;
 import org.bellwether.redis.collection.MultiPop;

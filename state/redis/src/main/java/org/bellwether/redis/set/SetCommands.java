@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.bellwether.jobs.QueueRole;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.redis.collection.ElementScan;
 import org.bellwether.redis.collection.HashOrder;

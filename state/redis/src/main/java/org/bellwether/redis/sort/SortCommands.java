@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyUse;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.machine.tree.Element;

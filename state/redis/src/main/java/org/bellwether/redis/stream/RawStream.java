@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.rows.CollectionRow;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.TreeReader;
 import org.bellwether.machine.tree.Work;

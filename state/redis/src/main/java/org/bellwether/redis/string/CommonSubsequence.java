@@ -2,7 +2,7 @@ package org.bellwether.redis.string;
 
 import java.util.BitSet;
 import org.bellwether.api.Limits;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.redis.command.CallReply;

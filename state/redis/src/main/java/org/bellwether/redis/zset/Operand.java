@@ -3,7 +3,7 @@ package org.bellwether.redis.zset;
 import java.util.Collections;
 import java.util.Iterator;
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.set.StoredSet;
 import org.jspecify.annotations.Nullable;

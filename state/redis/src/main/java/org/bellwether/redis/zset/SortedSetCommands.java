@@ -19,7 +19,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.WaitForm;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.machine.call.CollectionTimer;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.redis.collection.Doubles;

@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.tree.Element;

@@ -68,7 +68,8 @@ class OverloadTest {
             while (!storage.isCongested()) {
                 index++;
                 TestCommits.commit(storage, put(index, 8_000), index, new Revision(index));
-                Await.eagerly("a small backlog", () -> storage.database().backlogBytes() < SMALL.memtableBytes() / 2);
+                Await.eagerly("a small backlog",
+                        () -> storage.database().backlogBytes() < SMALL.memtableBytes() / 2);
             }
             assertTrue(index * 8_000 >= SMALL.memtableBytes() * (SMALL.memtablesMax() - 1));
             assertTrue(index * 8_000 <= SMALL.memtableBytes() * (SMALL.memtablesMax() + 3));

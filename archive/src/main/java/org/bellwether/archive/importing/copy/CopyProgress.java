@@ -1,0 +1,26 @@
+package org.bellwether.archive.importing.copy;
+
+/// Describes how far a copy is, with its rate and the time that is left.
+public final class CopyProgress {
+    private long startedNanos = System.nanoTime();
+
+    /// Leaves the time so far out of the rate.
+    void restart() {
+        startedNanos = System.nanoTime();
+    }
+
+    /// @param share of the work that is done, from 0 to 1
+    public String describe(String what, long keys, double share) {
+        double seconds = Math.max(0.001, (System.nanoTime() - startedNanos) / 1e9);
+        var text = "%s: %.0f %%, %,d keys, %,.0f keys/s".formatted(what, 100 * Math.min(1, share),
+                keys,
+                keys / seconds);
+        return share <= 0 || share >= 1
+                ? text
+                : text + ", %.0f s left".formatted(Math.ceil(seconds / share - seconds));
+    }
+
+    public double seconds() {
+        return (System.nanoTime() - startedNanos) / 1e9;
+    }
+}

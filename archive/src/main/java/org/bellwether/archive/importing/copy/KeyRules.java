@@ -1,0 +1,164 @@
+package org.bellwether.archive.importing.copy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.archive.importing.ImportException;
+import org.bellwether.archive.importing.ImportReporter;
+import org.bellwether.archive.importing.SnapshotNeeds;
+import org.bellwether.archive.importing.commands.ImportedCommand;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
+import org.bellwether.redis.dump.RdbFileReader.Visitor;
+import org.bellwether.redis.dump.ValuePart;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Words;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which keys an import leaves out, and which do not fit into a cluster.
+public final class KeyRules {
+    private static final int LONG_PARTS = 10_000;
+    final LongAdder excludedKeys = new LongAdder();
+    /// Of the keys that the visitors have passed on.
+    public final SnapshotNeeds needs = new SnapshotNeeds();
+    private final Set<String> modules = new ConcurrentSkipListSet<>();
+    /// Names a large collection while it is read, for the line of progress.
+    volatile String longKey = "";
+    private final List<Glob> excluded = new ArrayList<>();
+
+    public KeyRules(List<Bytes> patterns) {
+        for (var pattern : patterns) {
+            var glob = Glob.compile(pattern.array());
+            if (glob == null) throw ImportException.refused("a pattern of --exclude is too long");
+            excluded.add(glob);
+        }
+    }
+
+    public boolean excludesAny() {
+        return !excluded.isEmpty();
+    }
+
+    public boolean excludes(Bytes key) {
+        for (var glob : excluded) {
+            synchronized (glob) {
+                if (glob.matches(key.array())) return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether a key with this prefix may be excluded, as far as the patterns' prefixes tell.
+    public boolean mayExclude(Bytes prefix) {
+        return excluded.stream().map(Glob::prefix)
+                .anyMatch(own -> own.startsWith(prefix) || prefix.startsWith(own));
+    }
+
+    /// Reports what the visitors have left out so far.
+    public void reportOmissions(ImportReporter reporter) {
+        if (excludedKeys.sum() > 0)
+            reporter.say("--exclude has left out %,d keys".formatted(excludedKeys.sum()));
+        if (!modules.isEmpty()) {
+            reporter.say("left out what modules keep outside of keys, such as search indexes: "
+                    + String.join(", ", modules));
+        }
+    }
+
+    public static String doesNotFit(RdbKey key, String reason) {
+        return "the key " + Words.shown(key.name().array()) + " of database " + key.database()
+                + " does not fit: " + reason;
+    }
+
+    /// Like [#checking(Visitor, Consumer)], and ends the import at the first key that does not fit.
+    public Visitor checking(Visitor next) {
+        return checking(next, why -> {
+            throw ImportException.refused(why + ". `bell import --check` lists all such keys, and"
+                    + " --exclude PATTERN leaves keys out");
+        });
+    }
+
+    /// Returns a visitor that passes on the keys that are not excluded, as far as they fit.
+    ///
+    /// @param unfit gets a sentence on each key that does not fit
+    public Visitor checking(Visitor next, Consumer<String> unfit) {
+        return new Visitor() {
+            private boolean isExcluded;
+            private @Nullable String why;
+
+            @Override
+            public Consumer<ValuePart> onKey(RdbKey key) {
+                isExcluded = excludes(key.name());
+                why = whyUnfit(key);
+                var parts = isExcluded || why != null ? null : next.onKey(key);
+                long[] count = {0};
+                return part -> {
+                    if (parts == null || why != null) return;
+                    if (++count[0] % LONG_PARTS == 0) {
+                        longKey = "; %,d elements of %s".formatted(count[0],
+                                Words.shown(key.name().array()));
+                    }
+                    long bytes = bytesOf(part);
+                    why = Objects.toString(Limits.checkString(bytes), null);
+                    if (why != null) return;
+                    needs.addPart(part, bytes);
+                    parts.accept(part);
+                };
+            }
+
+            @Override
+            public void onKeyEnd(RdbKey key, @Nullable String whyUnfit) {
+                longKey = "";
+                var reason = why == null ? whyUnfit : why;
+                if (isExcluded) {
+                    excludedKeys.increment();
+                } else if (reason == null) {
+                    needs.addKey(key.name());
+                    next.onKeyEnd(key, null);
+                } else {
+                    unfit.accept(doesNotFit(key, reason));
+                }
+            }
+
+            @Override
+            public void onFunctions(byte[] code) {
+                needs.addLibraries(ImportedCommand.ofLibrary(code));
+                next.onFunctions(code);
+            }
+
+            @Override
+            public void onModuleData(String module) {
+                modules.add(module);
+            }
+
+            @Override
+            public void onAttribute(String name, String value) {
+                next.onAttribute(name, value);
+            }
+        };
+    }
+
+    public static @Nullable String whyUnfit(RdbKey key) {
+        if (key.database() < 0 || key.database() >= Limits.DATABASES)
+            return "the last database is " + (Limits.DATABASES - 1);
+        int bytesMax = Limits.DEFAULT.keyBytesMax();
+        return key.name().length() <= bytesMax
+                ? null
+                : "its name has " + key.name().length() + " bytes, and the limit is " + bytesMax;
+    }
+
+    private static long bytesOf(ValuePart part) {
+        return switch (part) {
+            case ValuePart.WholeString(var string) -> string.length;
+            case ValuePart.ListItem(var item) -> item.length;
+            case ValuePart.SetItem(var item) -> item.length;
+            case ValuePart.SortedItem(var item) -> item.member().length;
+            case ValuePart.HashItem(var field) -> (long) field.name().length + field.value().length;
+            case ValuePart.StreamItem(var entry) -> Words.bytesOf(entry.fields());
+            default -> 0;
+        };
+    }
+}

@@ -1,0 +1,196 @@
+package org.bellwether.archive.importing.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import org.bellwether.api.Limits;
+import org.bellwether.archive.importing.ImportClaim;
+import org.bellwether.archive.importing.ImportException;
+import org.bellwether.archive.importing.ImportOptions;
+import org.bellwether.archive.importing.ImportReporter;
+import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.importing.RefusalAdvice;
+import org.bellwether.archive.importing.SourceHistory;
+import org.bellwether.archive.importing.commands.ImportedCommand;
+import org.bellwether.archive.importing.copy.CopyProgress;
+import org.bellwether.archive.importing.copy.ImportRun;
+import org.bellwether.archive.importing.copy.ReplicatedCommand;
+import org.bellwether.archive.importing.copy.SortedLoad;
+import org.bellwether.archive.importing.copy.StagedCopy;
+import org.bellwether.redis.dump.RdbFileReader;
+
+/// Loads RDB files and AOFs into the cluster. They are read twice, so that corruption or a key that does
+/// not fit changes nothing. Only the cluster can tell whether a command of an AOF succeeds, so all
+/// of them run in a [StagedCopy] before its old keys are deleted.
+public final class FileImport {
+    private final SavedData data;
+    private final ImportRun run;
+    private final ImportClaim claim;
+    private final ImportCheck check;
+
+    private FileImport(SavedData data, ImportRun run, ImportClaim claim) {
+        this.data = data;
+        this.run = run;
+        this.claim = claim;
+        this.check = new ImportCheck(run.options.excluded(), run.reporter);
+    }
+
+    /// Loads an RDB file, an AOF, or the directory of an AOF.
+    ///
+    /// @throws ImportException if it fails
+    public static void load(Path path, ImportOptions options, ImportReporter reporter)
+            throws IOException {
+        try (var data = SavedData.open(path, options.spool())) {
+            load(data, false, false, options, reporter);
+        }
+    }
+
+    /// @param acceptsPart  whether to load a corrupt file up to the corruption
+    /// @param flushesFirst whether an AOF replaces the old keys without a [StagedCopy]
+    /// @throws ImportException if it fails
+    public static void load(SavedData data, boolean acceptsPart, boolean flushesFirst,
+            ImportOptions options, ImportReporter reporter) {
+        try (var claim = new ImportClaim(options)) {
+            try (var run = new ImportRun(options, reporter, RefusalAdvice.FOR_FILE)) {
+                new FileImport(data, run, claim).load(acceptsPart, flushesFirst);
+            } catch (ImportException failed) {
+                throw claim.giveUp(failed);
+            }
+        }
+    }
+
+    private void load(boolean acceptsPart, boolean flushesFirst) {
+        if (claim.read() == null && !run.options.flushes()) claim.requireNoKeys();
+        run.warnOfEviction();
+        if (!Files.isWritable(run.options.spool()))
+            run.reporter.say("warning: cannot write to " + run.options.spool()
+                    + ", so the import is slower; --spool names another directory");
+        var checked = check.require(data, acceptsPart);
+        var clock = new CopyProgress();
+        var contents = new SourceHistory(SourceHistory.NO_ID,
+                HexFormat.of().toHexDigits(checked.checksum()), 0);
+        var loading = ImportState.loadingFile(data.name, run.options.excluded(), contents);
+        if (run.options.flushes() && !flushesFirst && checked.commands() > 0) {
+            claim.takeToStage(ImportState.stagingFile(data.name, contents), run.writer);
+            replaceKeys(checked, loading);
+        } else {
+            begin(loading);
+            write(checked, run::write);
+        }
+        long keys = run.keyCounts().values().stream().mapToLong(Long::longValue).sum();
+        run.writer.end();
+        run.reporter.say("imported %,d keys in %.1f s".formatted(keys, clock.seconds()));
+    }
+
+    private void replaceKeys(SavedDataReader.Summary checked, ImportState loading) {
+        if (run.keyCounts().isEmpty() || run.writer.state().isLoadingFile()) {
+            run.writer.change(loading, List.of(ImportedCommand.FLUSHALL));
+            write(checked, run::write);
+            return;
+        }
+        run.reporter.say("the old keys stay until all commands of the AOF have succeeded");
+        var staged = new StagedCopy(run);
+        var groups = check.databases().inGroupsOf(staged.capacity());
+        for (var group : groups) {
+            staged.clear();
+            write(checked, command -> staged.add(command, group::contains));
+        }
+        if (groups.size() == 1) {
+            staged.commit(loading);
+            return;
+        }
+        // The databases do not fit next to the old ones all at once, so those loads were trials.
+        staged.commitOnlyLibraries(loading);
+        write(checked, command -> {
+            if (!command.isOfFunctions()) run.write(command);
+        });
+    }
+
+    /// Reads the data again, and returns when the cluster has all that the target has written.
+    private void write(SavedDataReader.Summary checked, Consumer<ImportedCommand> target) {
+        run.sortedKeys.reset();
+        run.copiedKeys.reset();
+        try (var loader = new Loader(target)) {
+            var loaded = new SavedDataReader(data, loader, checked.records()).read();
+            if (checked.flaws().isEmpty()
+                    ? !loaded.equals(checked)
+                    : loaded.records() != checked.records())
+                throw ImportException
+                        .refused("the " + data.name + " has changed while it was read");
+            loader.copy.flush();
+        }
+        run.writer.drain();
+    }
+
+    /// Without `--flush`, only the same data may replace what an interrupted import has loaded.
+    private void begin(ImportState loading) {
+        if (run.options.flushes()) {
+            claim.takeAndFlush(loading, check.needs(), run.writer);
+            return;
+        }
+        claim.takeAndKeep(data.name, found -> {
+            if (found.positions().isEmpty()
+                    ? !found.source().equals(data.name)
+                    : !found.positions().equals(loading.positions()))
+                throw ImportException.otherImport();
+        }, run.writer);
+        run.writer.change(loading, List.of(ImportedCommand.FLUSHALL));
+    }
+
+    private final class Loader implements SavedDataReader.Receiver, AutoCloseable {
+        private static final int REPORT_EVERY_KEYS = 10_000;
+
+        final SortedLoad copy;
+        private final Consumer<ImportedCommand> target;
+        private final CopyProgress progress = new CopyProgress();
+        private final long snapshotKeys = check.keys();
+
+        Loader(Consumer<ImportedCommand> target) {
+            this.target = target;
+            this.copy = new SortedLoad(run.options.spool(), target, run.sortedKeys, this::onLoaded);
+        }
+
+        private void onLoaded() {
+            run.copiedKeys.increment();
+            if (run.copiedKeys.sum() % REPORT_EVERY_KEYS == 0) reportSnapshot();
+        }
+
+        private void reportSnapshot() {
+            run.reporter.progress(run.describeCopy("loading", snapshotKeys, progress));
+        }
+
+        @Override
+        public RdbFileReader.Visitor keys() {
+            return run.rules.checking(copy);
+        }
+
+        @Override
+        public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7) {
+            copy.flush();
+            if (command.isOfFunctions()) {
+                target.accept(command.asRepeatable());
+            } else if (database < Limits.DATABASES || !command.name().equals("flushdb")) {
+                // In a higher database, the check has allowed only commands without a key.
+                for (var words : command.translate(run.rules, isOfRedis7))
+                    target.accept(new ImportedCommand(database % Limits.DATABASES, words));
+            }
+        }
+
+        @Override
+        public void onProgress(long keys, double share) {
+            run.tasks.check();
+            if (run.copiedKeys.sum() < snapshotKeys)
+                reportSnapshot();
+            else
+                run.reporter.progress(progress.describe("loading the commands", keys, share));
+        }
+
+        @Override
+        public void close() {
+            copy.close();
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package org.bellwether.archive.importing.files;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.archive.importing.ImportException;
+import org.bellwether.archive.importing.ImportReporter;
+import org.bellwether.archive.importing.RefusalAdvice;
+import org.bellwether.archive.importing.SnapshotNeeds;
+import org.bellwether.archive.importing.copy.CopyProgress;
+import org.bellwether.archive.importing.copy.KeyRules;
+import org.bellwether.archive.importing.copy.ReplicatedCommand;
+import org.bellwether.archive.importing.source.KeyDumps;
+import org.bellwether.archive.importing.source.KeyPages;
+import org.bellwether.archive.importing.source.RedisSource;
+import org.bellwether.archive.resp.KeyCounter;
+import org.bellwether.archive.resp.ServerError;
+import org.bellwether.archive.resp.SnapshotRequest;
+import org.bellwether.redis.dump.RdbFileReader;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
+import org.bellwether.redis.rdb.RdbFormatException;
+import org.bellwether.redis.rdb.RdbReader;
+import org.bellwether.redis.toolkit.Words;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a whole source, and names each key that would not fit. It needs no cluster.
+public final class ImportCheck {
+    /// An AOF can have many commands on one key. So many keys are named only once.
+    private static final int REMEMBERED_MAX = 10_000;
+
+    private final KeyRules rules;
+    private final ImportReporter reporter;
+    private final KeyCounter counter = new KeyCounter();
+    private final RdbFileReader.Visitor visitor;
+    private final Set<String> named = new HashSet<>();
+    private final UsedDatabases databases = new UsedDatabases();
+    private boolean hasUnfitCommands;
+    private long unfitKeys;
+    private long excludedCommands;
+
+    public ImportCheck(List<Bytes> excluded, ImportReporter reporter) {
+        this.rules = new KeyRules(excluded);
+        this.reporter = reporter;
+        this.visitor = rules.checking(counter, this::onUnfit);
+    }
+
+    /// Returns the number of keys in the snapshots that were read, without the excluded ones.
+    long keys() {
+        return counter.keys;
+    }
+
+    SnapshotNeeds needs() {
+        return rules.needs;
+    }
+
+    UsedDatabases databases() {
+        return databases;
+    }
+
+    private void onUnfit(String why) {
+        if (named.contains(why)) return;
+        if (named.size() < REMEMBERED_MAX) named.add(why);
+        unfitKeys++;
+        reporter.say(why);
+    }
+
+    /// @param acceptsPart whether what precedes a flaw is enough
+    /// @throws ImportException unless all of the data fits
+    public void of(SavedData data, boolean acceptsPart) {
+        long commands = require(data, acceptsPart).commands() - excludedCommands;
+        reporter.say("%,d keys fit; nothing was changed".formatted(counter.keys));
+        if (commands <= 0) return;
+        reporter.say("%,d commands follow them.".formatted(commands) + " They are supported, but"
+                + " were not run, so a cluster may still refuse one. With --flush, it then keeps"
+                + " its old keys");
+    }
+
+    /// Like [#of(SavedData, boolean)], and reports only what is left out.
+    SavedDataReader.Summary require(SavedData data, boolean acceptsPart) {
+        var found = new SavedDataReader(data, new FileCheck(), Long.MAX_VALUE).read();
+        if (found.hasOnlyTornTail() && data.allowsTornTail) {
+            reporter.say("warning: left out the unfinished write at the end of "
+                    + found.flaws().getFirst());
+        } else if (!found.flaws().isEmpty()) {
+            var flaws = String.join("; ", found.flaws());
+            if (found.isUnsupported() && (!acceptsPart || found.records() == 0)) {
+                throw ImportException.refused(flaws).adding("Nothing was changed. "
+                        + RefusalAdvice.WITHOUT_HISTORY
+                        + ". --partial would drop all later writes");
+            }
+            if (found.records() == 0) throw ImportException.refused(flaws);
+            if (!acceptsPart) {
+                throw ImportException.refused(flaws).adding("Nothing was changed. With --partial,"
+                        + " the import loads the " + found.describe() + " that can be read");
+            }
+            reporter.say("the data is incomplete: " + flaws);
+        }
+        if (excludedCommands > 0)
+            reporter.say("--exclude has left out %,d commands".formatted(excludedCommands));
+        requireAllFit();
+        counter.databases.forEach(database -> databases.add(database.intValue()));
+        return found;
+    }
+
+    private final class FileCheck implements SavedDataReader.Receiver {
+        private final CopyProgress progress = new CopyProgress();
+
+        @Override
+        public RdbFileReader.Visitor keys() {
+            return visitor;
+        }
+
+        @Override
+        public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7)
+                throws ProtocolException {
+            if (command.isScript())
+                throw new ProtocolException("the AOF has a script in place of its writes");
+            if (command.isOfFunctions()) return;
+            if (rules.excludesAny() && command.keys().stream().anyMatch(rules::excludes))
+                excludedCommands++;
+            var tooLong = Limits.checkString(command.stringBytes());
+            for (var words : translate(command, isOfRedis7)) {
+                var write = new ReplicatedCommand(words);
+                requireLookups(write);
+                check(database, write, tooLong == null ? write.whyUnfit() : tooLong.toString());
+            }
+        }
+
+        /// Only the import of a server ends with a comparison, which corrects such a result.
+        private void requireLookups(ReplicatedCommand write) {
+            if (write.lookupPrefixes().stream().noneMatch(rules::mayExclude)) return;
+            throw ImportException.refused("the SORT that stores "
+                    + Words.shown(write.keys().getLast().array())
+                    + " may read keys that --exclude leaves out; exclude its result too. "
+                    + RefusalAdvice.WITHOUT_HISTORY);
+        }
+
+        private List<List<byte[]>> translate(ReplicatedCommand command, boolean isOfRedis7) {
+            try {
+                return command.translate(rules, isOfRedis7);
+            } catch (ImportException needsExcludedKey) {
+                throw needsExcludedKey.adding(RefusalAdvice.WITHOUT_HISTORY);
+            }
+        }
+
+        private void check(int database, ReplicatedCommand write, @Nullable String whyUnfit)
+                throws ProtocolException {
+            var names = write.keys();
+            if (names.isEmpty() && whyUnfit != null) throw new ProtocolException(whyUnfit);
+            if (whyUnfit == null) databases.add(database % Limits.DATABASES, write);
+            for (var name : names) {
+                var key = new RdbKey(database, name, RdbKey.NEVER);
+                var why = whyUnfit == null ? KeyRules.whyUnfit(key) : whyUnfit;
+                hasUnfitCommands |= why != null;
+                if (why != null)
+                    onUnfit(KeyRules.doesNotFit(key, why));
+                else if (write.name().equals("restore")) checkPayload(key, write.payload());
+            }
+        }
+
+        private void checkPayload(RdbKey key, byte[] payload) {
+            if (RdbReader.hasValidFooter(payload, RdbReader.VERSION_MAX)) {
+                RdbFileReader.readPayload(new ByteArrayInputStream(payload)::read, payload.length,
+                        RdbReader.versionOf(payload), key,
+                        rules.checking(new KeyCounter(), ImportCheck.this::onUnfit));
+            } else {
+                onUnfit(KeyRules.doesNotFit(key, "its value is corrupt"));
+            }
+        }
+
+        @Override
+        public void onProgress(long keys, double share) {
+            reporter.progress(progress.describe("checking", keys, share));
+        }
+    }
+
+    /// @param scans whether the source is scanned, although it may send a snapshot
+    /// @throws ImportException unless all keys fit
+    public void of(RedisSource source, boolean scans) {
+        for (var shard : source.shards()) {
+            try {
+                if (scans || !readsSnapshot(shard)) scan(shard);
+            } catch (IOException failed) {
+                throw ImportException.unavailable("cannot read " + shard, failed);
+            } catch (RdbFormatException unknown) {
+                throw ImportException
+                        .refused("the snapshot of " + shard + ", " + unknown.getMessage()
+                                + "; with --scan, the check continues after such a key");
+            }
+        }
+        requireAllFit();
+        reporter.say("%,d keys fit; nothing was changed".formatted(counter.keys));
+    }
+
+    private boolean readsSnapshot(RedisSource.Shard shard) throws IOException {
+        try (var server = shard.connect()) {
+            SnapshotRequest.read(server, visitor);
+            return true;
+        } catch (ServerError refused) {
+            if (!refused.hasCode("ERR", "NOPERM")) throw refused;
+            reporter.say(shard + " allows no replica, so an import would scan its keys");
+            return false;
+        }
+    }
+
+    private void scan(RedisSource.Shard shard) throws IOException {
+        try (var server = shard.connect()) {
+            var dumps = new KeyDumps(server, shard.version());
+            KeyPages.ofServer(server, (database, keys) -> {
+                dumps.read(database, keys, visitor);
+                reporter.progress("checking: %,d keys".formatted(counter.keys));
+            });
+        }
+    }
+
+    private void requireAllFit() {
+        rules.reportOmissions(reporter);
+        if (unfitKeys == 0) return;
+        var refusal = ImportException
+                .refused("%,d keys fit; %,d do not".formatted(counter.keys, unfitKeys))
+                .adding("Delete them, or leave them out with --exclude PATTERN");
+        throw hasUnfitCommands ? refusal.adding(RefusalAdvice.WITHOUT_HISTORY) : refusal;
+    }
+}

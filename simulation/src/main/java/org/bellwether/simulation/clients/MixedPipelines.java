@@ -1,0 +1,87 @@
+package org.bellwether.simulation.clients;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.node.Node;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.world.Chance;
+import org.bellwether.simulation.world.World;
+
+/// Clients that send reads, writes, transactions and scripts without waiting for replies (ADR 13).
+/// Each node has one [PipelinedConnection] at a time, whose keys other clients read meanwhile.
+public final class MixedPipelines {
+    private static final long PAUSE = 60 * World.MILLI;
+    /// The next burst meets running requests after this time.
+    private static final long SHORT_PAUSE = 2 * World.MILLI;
+
+    private final SimulatedNode.Environment environment;
+    private final World world;
+    private final Chance chance;
+    private final List<SimulatedNode> nodes;
+    private final boolean hasShortPatience;
+    private final Map<SimulatedNode, PipelinedConnection> connections = new LinkedHashMap<>();
+    private final List<PipelinedConnection> unchecked = new ArrayList<>();
+    private boolean isStopped;
+
+    public MixedPipelines(SimulatedNode.Environment environment, Chance chance,
+            List<SimulatedNode> nodes, boolean hasShortPatience) {
+        this.environment = environment;
+        this.world = environment.world();
+        this.chance = chance;
+        this.nodes = nodes;
+        this.hasShortPatience = hasShortPatience;
+    }
+
+    public void start() {
+        nodes.forEach(this::keepSending);
+    }
+
+    public void stop() {
+        isStopped = true;
+        connections.forEach((host, connection) -> host.onLoop(_ -> connection.finish()));
+    }
+
+    public boolean isIdle() {
+        return connections.values().stream().allMatch(PipelinedConnection::isClosed);
+    }
+
+    /// Checks the data of the interrupted connections, until each read has succeeded. Called at the
+    /// end of a run, because a write with an unknown outcome may take effect late.
+    public void checkStoredData() {
+        unchecked.removeIf(connection -> !connection.needsCheck());
+        if (unchecked.isEmpty()) return;
+        for (var leader : nodes.stream().filter(SimulatedNode::leads).toList())
+            unchecked.forEach(connection -> leader.onLoop(connection::checkStoredData));
+        world.after(PAUSE, this::checkStoredData);
+    }
+
+    public boolean isChecked() {
+        return unchecked.isEmpty();
+    }
+
+    private void keepSending(SimulatedNode host) {
+        if (isStopped) return;
+        if (host.isReady()) host.onLoop(node -> send(host, node));
+        world.after(chance.untilNext(chance.percent(30) ? SHORT_PAUSE : PAUSE),
+                () -> keepSending(host));
+    }
+
+    private void send(SimulatedNode host, Node node) {
+        // Earlier versions have no receipts, so their clients notice a failover.
+        if (isStopped || host.rulesVersion() < RulesVersion.V6) return;
+        var last = connections.get(host);
+        var connection = last == null || last.isClosed()
+                ? new PipelinedConnection(environment, chance, host, node, hasShortPatience)
+                : last;
+        if (!connection.equals(last)) unchecked.add(connection);
+        connections.put(host, connection);
+        connection.sendBurst();
+        var observer = nodes.get(chance.below(nodes.size()));
+        world.after(chance.untilNext(4 * SHORT_PAUSE), () -> {
+            if (observer.isReady()) observer.onLoop(connection::observeFrom);
+        });
+    }
+}

@@ -1,0 +1,95 @@
+package org.bellwether.machine.rows;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Result;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.tree.Block;
+import org.bellwether.machine.tree.Tree;
+import org.jspecify.annotations.Nullable;
+
+/// The value in the row of a key that holds a collection; see `docs/formats.md`. Such a row has a negative
+/// [Versioned#version].
+///
+/// @param isLarge whether Redis would have left its compact encoding, which decides about the order in some replies
+/// @param timer   the deadline at which the collection has work to do, such as an expiring field; or [Versioned#NEVER]
+/// @param lengthBits no element was longer than this many bits can count. The leader estimates work by it
+/// @param numbers what the type keeps beside its elements
+public record CollectionRow(ValueType type, Block root, boolean isLarge, long timer,
+        int lengthBits, long[] numbers) {
+    private static final List<ValueType> TYPES = List.of(ValueType.values());
+    private static final long[] NO_NUMBERS = {};
+    private static final int LARGE = 1;
+    private static final int HAS_TIMER = 2;
+    private static final int FLAG_BITS = 2;
+    /// For the size of a collection that has more than one block.
+    private static final int ELEMENT_BYTES_MIN = 16;
+
+    public static CollectionRow empty(ValueType type) {
+        return new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, 0, NO_NUMBERS);
+    }
+
+    /// Returns the row after a change of its tree.
+    public CollectionRow with(Tree changed) {
+        return new CollectionRow(type, changed.root(), isLarge, timer,
+                lengthBits(lengthBits, changed), numbers);
+    }
+
+    /// Returns the [#lengthBits] after a change of the tree.
+    public static int lengthBits(int before, Tree changed) {
+        return Math.max(before,
+                Integer.SIZE - Integer.numberOfLeadingZeros(changed.longestAdded()));
+    }
+
+    public static boolean isIn(@Nullable Versioned row) {
+        return row != null && row.version() < 0;
+    }
+
+    public static CollectionRow decode(Bytes value) {
+        var root = new Block(value.array());
+        var in = ByteBuffer.wrap(value.array()).position(root.length());
+        var type = TYPES.get(in.get());
+        int flags = in.get();
+        long timer = (flags & HAS_TIMER) == 0 ? Versioned.NEVER : in.getLong();
+        var numbers = new long[in.get()];
+        for (int i = 0; i < numbers.length; i++)
+            numbers[i] = in.getLong();
+        return new CollectionRow(type, root, (flags & LARGE) != 0, timer, flags >> FLAG_BITS,
+                numbers);
+    }
+
+    public Bytes encode() {
+        boolean hasTimer = timer != Versioned.NEVER;
+        int length = root.length() + 3 + Long.BYTES * (numbers.length + (hasTimer ? 1 : 0));
+        var rest = ByteBuffer.allocate(Block.padded(length) - root.length())
+                .put((byte) TYPES.indexOf(type))
+                .put((byte) (lengthBits << FLAG_BITS | (isLarge ? LARGE : 0)
+                        | (hasTimer ? HAS_TIMER : 0)));
+        if (hasTimer) rest.putLong(timer);
+        rest.put((byte) numbers.length);
+        for (long number : numbers)
+            rest.putLong(number);
+        return Bytes.wrap(root.arrayEndingWith(rest.array()));
+    }
+
+    /// Returns the [#timer] of an encoded row.
+    public static long timerIn(Bytes value) {
+        int flagsAt = new Block(value.array()).length() + 1;
+        return (value.array()[flagsAt] & HAS_TIMER) == 0
+                ? Versioned.NEVER
+                : ByteBuffer.wrap(value.array()).getLong(flagsAt + 1);
+    }
+
+    /// Returns an estimate of the size of all rows of the collection.
+    public long estimatedBytes() {
+        if (root.isLeaf()) return root.length();
+        return root.size() * Math.max(ELEMENT_BYTES_MIN, 1L << lengthBits >> 1);
+    }
+
+    /// @param history see `Keyspace.shown`
+    public Result.Described describe(Versioned history) {
+        return new Result.Described(history, type.redisName(), type.encoding(isLarge),
+                type == ValueType.STRING ? numbers[StringPieces.LENGTH] : estimatedBytes());
+    }
+}
