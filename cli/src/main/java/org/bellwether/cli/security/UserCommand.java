@@ -176,7 +176,7 @@ public final class UserCommand {
         @Override
         public void run() {
             var answer = nodes.client().ask(Call.get(USERS));
-            var table = new TextTable().row("USER", "ENABLED", "PASSWORDS", "PERMISSIONS");
+            var table = new TextTable().row("USER", "ENABLED", "PASSWORDS", "RIGHTS");
             for (var user : NodeJson.objects(NodeJson.object(answer), "users")) {
                 table.row(NodeJson.text(user, "name"), isEnabled(user) ? "yes" : "no",
                         Long.toString(NodeJson.number(user, "passwords")), permissions(user));

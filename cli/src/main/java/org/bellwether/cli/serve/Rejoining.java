@@ -53,7 +53,7 @@ final class Rejoining {
         try (var _ = port.open()) {
             awaitCluster(dir, contacts.get(), log);
         }
-        log.info("this node was removed; deleting its data in {} to join again", dir);
+        log.warn("this node was removed; deleting its data in {} to join again", dir);
         RemovedFolder.erase(dir);
     }
 

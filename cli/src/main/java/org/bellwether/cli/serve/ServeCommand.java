@@ -34,6 +34,7 @@ import org.bellwether.server.folder.FolderOwner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -265,7 +266,8 @@ public final class ServeCommand implements Runnable {
         if (why instanceof RemovedException replaced && replaced.successor() != null) {
             log.error("{}", why.getMessage());
         } else if (removed) {
-            log.info("{}", why.getMessage());
+            // The reason for the exit must show at every log level.
+            log.atLevel(log.isInfoEnabled() ? Level.INFO : Level.ERROR).log("{}", why.getMessage());
         } else {
             log.error("the node halted: {}",
                     why instanceof LostEntriesException || why instanceof DuplicateNodeException
