@@ -47,8 +47,6 @@ final class FlightProfile {
         var filtered = directory.resolve("filtered.jfr");
         try {
             recordTo(raw, time);
-            if (Files.size(raw) > RECORDING_BYTES_MAX)
-                throw new IOException("the profile is too large; record for fewer seconds");
             try (var file = new RecordingFile(raw)) {
                 file.write(filtered, event -> EVENTS.contains(event.getEventType().getName()));
             }
@@ -89,6 +87,8 @@ final class FlightProfile {
             recording.start();
             Thread.sleep(time);
             recording.stop();
+            if (recording.getSize() > RECORDING_BYTES_MAX)
+                throw new IOException("the profile is too large; record for fewer seconds");
             recording.dump(file);
         }
     }
