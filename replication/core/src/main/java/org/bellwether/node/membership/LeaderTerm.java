@@ -84,6 +84,11 @@ public final class LeaderTerm {
         upgrade.advance(raft);
     }
 
+    /// See [MachineUpgrade#isOutdated].
+    public boolean isOutdated(Raft raft, byte[] marker) {
+        return upgrade.isOutdated(raft, marker);
+    }
+
     /// See [MachineUpgrade#markerDropped].
     public void markerDropped(byte[] marker) {
         upgrade.markerDropped(marker);

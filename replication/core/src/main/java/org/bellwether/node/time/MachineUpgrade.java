@@ -99,6 +99,11 @@ public final class MachineUpgrade {
                     new Outcome.Applied(Result.Done.DONE, machine.revision()));
             return;
         }
+        boolean isRolledBack = isAnyNodeOld(raft.membership());
+        if (isRolledBack) {
+            announcement.withdraw();
+            isAnnounced = false;
+        }
         // Entries that are not applied yet may contain writes, or another version.
         if (!time.isSet(raft) || !context.logHasRoom()) return;
         if (isFirstPending()) {
@@ -107,7 +112,7 @@ public final class MachineUpgrade {
         }
         int common = versionKnownToAll(raft.membership());
         if (common <= machine.version()) {
-            if (isAnyNodeOld(raft.membership())) withdraw();
+            if (isRolledBack) withdrawInLog();
         } else if (!requests.isEmpty() || isAnnounced && announcement.isDue(time.stamp())) {
             raise(common);
         } else if (!isAnnounced) {
@@ -122,9 +127,7 @@ public final class MachineUpgrade {
         isAnnouncementInLog |= isAnnounced;
     }
 
-    private void withdraw() {
-        announcement.withdraw();
-        isAnnounced = false;
+    private void withdrawInLog() {
         // No marker can name version 1.
         if (isAnnouncementInLog && machine.version() >= RulesVersion.V3)
             isAnnouncementInLog = !propose(machine.version() - 1);
@@ -139,7 +142,13 @@ public final class MachineUpgrade {
         return context.propose(Payload.upgrade(version, stamp));
     }
 
-    /// Takes back a marker that was accepted during a slow write, but did not fit into the log.
+    /// Whether a marker would raise the version, although a node was rolled back while it waited.
+    public boolean isOutdated(Raft raft, byte[] marker) {
+        return Payload.isUpgrade(marker) && Payload.versionOf(marker) > machine.version()
+                && isAnyNodeOld(raft.membership());
+    }
+
+    /// Takes back a marker that was accepted during a slow write, but was not appended.
     /// [#advance] decides again once there is space, because a node may be rolled back by then.
     public void markerDropped(byte[] marker) {
         if (!Payload.isUpgrade(marker)) return;

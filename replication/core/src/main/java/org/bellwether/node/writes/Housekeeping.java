@@ -89,7 +89,7 @@ final class Housekeeping implements Eviction.LogEnd {
 
     /// The marker was accepted while the log had space, so it may use the reserved space.
     private void appendOrDrop(byte[] marker) {
-        if (space.fitsIntoLog(marker.length)) {
+        if (space.fitsIntoLog(marker.length) && !term.isOutdated(raft, marker)) {
             log.appendMarker(raft, marker);
         } else {
             term.markerDropped(marker);
