@@ -67,7 +67,8 @@ final class DebugSummary {
         heading("DURING THE CAPTURE");
         figure("requests per second",
                 (now, before) -> now.rate(before, "bellwether_requests_total"));
-        mean("mean request latency, ms", "bellwether_request_duration_seconds");
+        for (var operation : List.of("read", "write", "transaction"))
+mean("mean " + operation + " latency, ms", "bellwether_request_duration_seconds", "operation=\"" + operation + "\"");
         mean("mean fsync latency, ms", "bellwether_log_sync_duration_seconds");
         mean("mean event loop delay, ms", "bellwether_loop_delay_seconds");
         figure("CPU, % of one core",
@@ -103,9 +104,9 @@ final class DebugSummary {
         figure(title, (now, _) -> now.sum(metric) / unit);
     }
 
-    private void mean(String title, String histogram) {
-        figure(title, (now, before) -> 1000 * now.rate(before, histogram + "_sum")
-                / now.rate(before, histogram + "_count"));
+    private void mean(String title, String histogram, String... labels) {
+        figure(title, (now, before) -> 1000 * now.rate(before, histogram + "_sum", labels)
+                / now.rate(before, histogram + "_count", labels));
     }
 
     /// @param figure gets the later reading, and then the earlier one
@@ -138,7 +139,9 @@ final class DebugSummary {
     }
 
     private static List<String> warningsOf(NodeCapture node) {
-        return NodeJson.texts(node.read(JsonReport.STATUS), "warnings");
+        var status = node.read(JsonReport.STATUS);
+var down = ClusterStatus.members(status).stream().filter(row -> !row.up()).map(row -> row.name() + " is down or unreachable");
+return Stream.concat(down, NodeJson.texts(status, "warnings").stream()).toList();
     }
 
     private static Stream<String> logWarnings(NodeCapture node) {
