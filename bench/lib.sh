@@ -37,5 +37,5 @@ bench_build() {
   # The nodes get the same flags as with `./bell serve`.
   train_aot "$jdk" "$root/cli/target/bell.jar"
   export BELLWETHER_NODE_FLAGS="${BELLWETHER_NODE_FLAGS:-$node_flags $(aot_flags "$root/cli/target/bell.jar")}"
-  bench_path="$(ls "$root"/bench/target/bellwether-bench-*.jar | head -n 1):$root/cli/target/bell.jar:$root/bench/target/jmh/*"
+  bench_path="$root/bench/target/classes:$root/cli/target/bell.jar:$root/bench/target/jmh/*"
 }
