@@ -68,7 +68,8 @@ final class DebugSummary {
         figure("requests per second",
                 (now, before) -> now.rate(before, "bellwether_requests_total"));
         for (var operation : List.of("read", "write", "transaction"))
-mean("mean " + operation + " latency, ms", "bellwether_request_duration_seconds", "operation=\"" + operation + "\"");
+            mean("mean " + operation + " latency, ms", "bellwether_request_duration_seconds",
+                    "operation=\"" + operation + "\"");
         mean("mean fsync latency, ms", "bellwether_log_sync_duration_seconds");
         mean("mean event loop delay, ms", "bellwether_loop_delay_seconds");
         figure("CPU, % of one core",
@@ -140,8 +141,9 @@ mean("mean " + operation + " latency, ms", "bellwether_request_duration_seconds"
 
     private static List<String> warningsOf(NodeCapture node) {
         var status = node.read(JsonReport.STATUS);
-var down = ClusterStatus.members(status).stream().filter(row -> !row.up()).map(row -> row.name() + " is down or unreachable");
-return Stream.concat(down, NodeJson.texts(status, "warnings").stream()).toList();
+        var down = ClusterStatus.members(status).stream().filter(row -> !row.up())
+                .map(row -> row.name() + " is down or unreachable");
+        return Stream.concat(down, NodeJson.texts(status, "warnings").stream()).toList();
     }
 
     private static Stream<String> logWarnings(NodeCapture node) {

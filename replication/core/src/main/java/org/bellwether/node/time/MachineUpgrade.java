@@ -145,7 +145,8 @@ public final class MachineUpgrade {
     /// Whether a marker would raise the version, although a node has stopped or was rolled back
     /// while it waited.
     public boolean isOutdated(Raft raft, byte[] marker) {
-        return Payload.isUpgrade(marker) && !isFirstPending() && Payload.versionOf(marker) > Math.max(machine.version(), versionKnownToAll(raft.membership()));
+        return Payload.isUpgrade(marker) && !isFirstPending() && Payload.versionOf(marker) > Math
+                .max(machine.version(), versionKnownToAll(raft.membership()));
     }
 
     /// Takes back a marker that was accepted during a slow write, but was not appended.
