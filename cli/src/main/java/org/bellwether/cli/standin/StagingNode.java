@@ -61,9 +61,14 @@ final class StagingNode {
     /// @param usual has the node's directory, storage engine, memory and placement
     static <T> T run(ServerConfig usual, PublicAddresses advertised, PortTask<T> task)
             throws StartException, IOException {
-        var resp = freeAddress();
+        // The port stays reserved during the start, or another socket could get it meanwhile.
+        var reserved = new ServerSocket(0, 1, InetAddress.ofLiteral(LOOPBACK));
+        var resp = new Address(LOOPBACK, reserved.getLocalPort());
+        Server.Preparation release = _ -> reserved.close();
         var result = new CompletableFuture<T>();
-        try (var _ = Server.start(config(usual, advertised, resp), result::completeExceptionally)) {
+        try (reserved;
+                var _ = Server.start(config(usual, advertised, resp), result::completeExceptionally,
+                        _ -> null, release)) {
             var node = endpoint(usual.dir(), resp);
             // A task may wait for a halted node without end, so it has a thread of its own.
             return result.completeAsync(() -> {
@@ -89,12 +94,6 @@ final class StagingNode {
                 .withResp(resp, advertised.resp().standalone(), Consistency.LINEARIZABLE, null)
                 .withStorage(usual.storage()).withMemory(usual.memory())
                 .withPlacement(usual.placement());
-    }
-
-    private static Address freeAddress() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(LOOPBACK))) {
-            return new Address(LOOPBACK, socket.getLocalPort());
-        }
     }
 
     private static Endpoint endpoint(Path dir, Address resp) throws IOException {
