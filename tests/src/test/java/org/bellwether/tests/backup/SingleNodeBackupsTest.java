@@ -43,7 +43,7 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
             assertSays("rdb_last_save_time:" + client.lastsave(), client.info("persistence"));
             assertSays("last checked backup: ", bell(Exit.OK, "status"));
             assertSays("can be restored: ", bell(Exit.OK, "backups list"));
-            assertSays("only of",
+            assertSays("they cover",
                     Typed.run(Exit.USAGE, "restore", "--from", dir + "/backups", "--at", "1d ago",
                             "--dir", dir + "/never"));
             bell(Exit.OK, "backups off");
@@ -135,7 +135,7 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
         Typed.run(Exit.OK, "recover", "--force", "--dir", dir + "/n1");
         try (var _ = start(1 << 30)) {
             bell(Exit.NO, "backups now");
-            assertSays("backups have stopped", bell(Exit.OK, "status"));
+            assertSays("backups were disabled", bell(Exit.OK, "status"));
             assertEquals(1, restores.listing().checked().size());
             schedule("--keep 1d");
             assertSays("choose one with --cluster",
