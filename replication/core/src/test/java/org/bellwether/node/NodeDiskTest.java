@@ -351,6 +351,30 @@ class NodeDiskTest {
         }
     }
 
+    @Test
+    void rollbackCancelsTheFinalizationWhileTheLogIsFull() throws Exception {
+        try (var cluster = new LocalCluster(folder, 4)) {
+            MachineUpgradeTest.announceNextVersion(cluster);
+            var leader = cluster.leader();
+            var replicas = cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
+            // Without these two, no quorum has space.
+            replicas.get(0).disk.full = true;
+            replicas.get(1).disk.full = true;
+            Await.eagerly("a refused write", () -> refusedForSpace(leader.store
+                    .write(new Command.Put(KEY, LARGE), Duration.ofMillis(200)).join()));
+
+            cluster.machineVersion = RulesVersion.NEWEST;
+            replicas.get(2).stop();
+            var old = cluster.start(replicas.get(2).self);
+
+            Await.eagerly("the cancellation", () -> MachineUpgradeTest.upgradeAt(cluster) == 0);
+            old.stop();
+            replicas.forEach(replica -> replica.disk.full = false);
+            MachineUpgradeTest.awaitNodesWithFinalizationTime(cluster, 0);
+            assertEquals(leader, cluster.leader());
+        }
+    }
+
     private static Outcome local(RunningNode at) {
         return at.store.read(new Read.Get(KEY), Consistency.LOCAL, TIMEOUT).join();
     }

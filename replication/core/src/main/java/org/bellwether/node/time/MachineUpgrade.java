@@ -99,8 +99,7 @@ public final class MachineUpgrade {
                     new Outcome.Applied(Result.Done.DONE, machine.revision()));
             return;
         }
-        boolean isRolledBack = isAnyNodeOld(raft.membership());
-        if (isRolledBack) {
+        if (isAnyNodeOld(raft.membership())) {
             announcement.withdraw();
             isAnnounced = false;
         }
@@ -112,7 +111,7 @@ public final class MachineUpgrade {
         }
         int common = versionKnownToAll(raft.membership());
         if (common <= machine.version()) {
-            if (isRolledBack) withdrawInLog();
+            if (!isAnnounced) withdrawInLog();
         } else if (!requests.isEmpty() || isAnnounced && announcement.isDue(time.stamp())) {
             raise(common);
         } else if (!isAnnounced) {

@@ -9,11 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
@@ -157,11 +160,7 @@ public class MachineUpgradeTest {
     @ValueSource(booleans = {false, true})
     void rollbackCancelsTheFinalizationTimeOnEveryNode(boolean ofLeader) throws Exception {
         try (var cluster = new LocalCluster(folder, 3)) {
-            put(cluster.leader(), 0);
-            cluster.machineVersion = RulesVersion.NEWEST + 1;
-            for (var node : cluster.nodes())
-                restart(cluster, node);
-            awaitNodesWithFinalizationTime(cluster, 3);
+            announceNextVersion(cluster);
 
             cluster.machineVersion = RulesVersion.NEWEST;
             restart(cluster, ofLeader ? cluster.leader() : cluster.replica());
@@ -175,7 +174,7 @@ public class MachineUpgradeTest {
         }
     }
 
-    private static void awaitNodesWithFinalizationTime(LocalCluster cluster, int count) {
+    public static void awaitNodesWithFinalizationTime(LocalCluster cluster, int count) {
         Await.eagerly(count + " nodes with a finalization time", () -> cluster.nodes().stream()
                 .filter(node -> node.store.cluster().join().rules().upgradeAt() != null)
                 .count() == count);
@@ -184,11 +183,7 @@ public class MachineUpgradeTest {
     @Test
     void nodeThatIsDownDelaysTheUpgrade() throws Exception {
         try (var cluster = new LocalCluster(folder, 3)) {
-            put(cluster.leader(), 0);
-            cluster.machineVersion = RulesVersion.NEWEST + 1;
-            for (var node : cluster.nodes())
-                restart(cluster, node);
-            Await.eagerly("the announcement", () -> upgradeAt(cluster) > 0);
+            announceNextVersion(cluster);
             var stopped = cluster.replica();
             stopped.stop();
             put(cluster.leader(), 1);
@@ -197,8 +192,56 @@ public class MachineUpgradeTest {
         }
     }
 
+    @Test
+    void nodeThatStopsWhileTheUpgradeWaitsForASlowWriteDelaysIt() throws Exception {
+        try (var cluster = new LocalCluster(folder, 3)) {
+            announceNextVersion(cluster);
+            var leader = cluster.leader();
+            var isRunning = new CompletableFuture<Void>();
+            var mayEnd = new CompletableFuture<Void>();
+            leader.node.runScripts((code, draft) -> {
+                // These steps move the script off the loop.
+                draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+                isRunning.complete(null);
+                while (!mayEnd.isDone()) {
+                    draft.addSteps(1);
+                    LockSupport.parkNanos(1_000_000);
+                }
+                return code;
+            });
+            var slow = ScriptExecutionTest.send(leader, "slow");
+            var stopped = cluster.replica();
+            try {
+                isRunning.join();
+                assertInstanceOf(Outcome.Unknown.class,
+                        leader.store.write(new Command.Upgrade(), Duration.ofMillis(500)).join());
+                stopped.stop();
+                Await.eagerly("the leader to miss the node",
+                        () -> leader.store.write(new Command.Upgrade(), Duration.ofMillis(100))
+                                .join() instanceof Outcome.Refused);
+            } finally {
+                mayEnd.complete(null);
+            }
+            slow.join();
+
+            awaitMarkers(cluster);
+            assertEquals(RulesVersion.NEWEST, leader.metadata().version());
+            cluster.start(stopped.self);
+            Await.eagerly("the upgrade", () -> upgrade(leader) instanceof Outcome.Applied);
+        }
+    }
+
+    /// Restarts every node with a newer binary, and waits until the finalization has a time.
+    public static void announceNextVersion(LocalCluster cluster) throws Exception {
+        put(cluster.leader(), 0);
+        cluster.machineVersion = RulesVersion.NEWEST + 1;
+        for (var node : cluster.nodes())
+            restart(cluster, node);
+        awaitNodesWithFinalizationTime(cluster, cluster.nodes().size());
+    }
+
     /// Returns 0 if no upgrade is announced.
-    private static long upgradeAt(LocalCluster cluster) {
+    public static long upgradeAt(LocalCluster cluster) {
         var at = cluster.leader().store.cluster().join().rules().upgradeAt();
         return at == null ? 0 : at.toEpochMilli();
     }
