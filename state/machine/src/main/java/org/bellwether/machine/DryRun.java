@@ -185,7 +185,7 @@ public final class DryRun {
         }
 
         private Refusal tooManySteps() {
-            return new Refusal.OverLimit("script", steps, Limits.PROGRAM_STEPS_MAX, "steps");
+            return new Refusal.OverLimit("program", steps, Limits.PROGRAM_STEPS_MAX, "steps");
         }
 
         /// Returns why a script that has ended with this output must be refused, or null.
