@@ -1,14 +1,18 @@
 package org.bellwether.tests.compose;
 
 import static org.bellwether.tests.harness.BashRunner.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +56,34 @@ class ImagesTest extends ComposeFixture {
                 + " -Xmx128m -Xlog:aot+codecache+init=debug -XX:AOTCache=" + LIB + "bell.aot -jar "
                 + LIB + "bell.jar version");
         assertContains("AOT Code Cache is empty", said);
+    }
+
+    @ParameterizedTest
+    @CsvSource({Images.DROP_IN + ", redis-server, 256m, false",
+            Images.DROP_IN + ", redis-server, 384m, true",
+            Images.SERVER + ", serve --new, 512m, true"})
+    void debugArchiveHasAProfileIfTheMemoryAllows(String image, String command, String memory,
+            boolean hasProfile, @TempDir Path dir) throws IOException {
+        up("""
+                services:
+                  node:
+                    image: %s
+                    command: %s
+                    mem_limit: %s
+                """.formatted(image, command, memory));
+        var bell = "docker compose exec -T node bell ";
+        shell.await(bell + "put job waiting", _ -> true);
+        var file = dir.resolve("debug.zip");
+
+        shell.run(bell + "debug - >" + file);
+
+        try (var archive = new ZipFile(file.toFile())) {
+            var names = archive.stream().map(ZipEntry::getName).toList().toString();
+            for (var name : List.of("summary.txt", "metrics.txt", "log.txt", "threads.txt"))
+                assertContains(name, names);
+            assertEquals(hasProfile, names.contains("profile.jfr"), names);
+        }
+        assertContains("waiting", shell.run(bell + "get job"));
     }
 
     @Test
