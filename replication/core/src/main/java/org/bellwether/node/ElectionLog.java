@@ -77,7 +77,7 @@ final class ElectionLog {
         return switch (kind) {
             case PRE_VOTE -> "this node has no contact with a leader";
             case VOTE -> "a quorum granted the pre-vote";
-            case TRANSFER -> "the leader is handing over to this node";
+            case TRANSFER -> "the leader is transferring leadership to this node";
         };
     }
 

@@ -41,7 +41,7 @@ class LoggingTest {
             sendNewScripts(cluster.resp(next));
             awaitMessage(cluster, next, "a Redis pipeline waits");
             Typed.run(Exit.OK, "transfer", "n" + next, "--node", http, "--timeout", "60s");
-            awaitMessage(cluster, next, "the leader is handing over to this node");
+            awaitMessage(cluster, next, "the leader is transferring leadership to this node");
             awaitMessage(cluster, leader, "stepping down as the leader");
             for (int node : cluster.nodes())
                 assertFalse(cluster.text(node).contains(SECRET), cluster.text(node));
