@@ -218,7 +218,7 @@ public final class SimulatedNode {
         if (running != null || !copy.node().equals(id()))
             throw new IllegalStateException("n" + (index + 1) + " is running, or is another node");
         var world = environment.world();
-        world.note(index, "has old disks", copy.node(), copy.known().synced.last());
+        world.note(index, "has old disks", copy.node(), copy.known().lastSynced().index());
         world.counts().count(FaultCounts.Kind.RESTORED_DISKS);
         disks.log().restore(copy.log());
         disks.tables().restore(copy.tables());

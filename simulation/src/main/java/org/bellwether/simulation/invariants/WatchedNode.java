@@ -25,7 +25,7 @@ public final class WatchedNode {
     /// The term of each entry in its log as written, from index 1.
     Terms written = new Terms();
     /// The entries that are known to survive a power failure.
-    public Terms synced = new Terms();
+    Terms synced = new Terms();
     /// All positions that this process has written and synced, even if they were truncated later.
     final Set<Position> everSynced = new HashSet<>();
     final List<Position> unsynced = new ArrayList<>();
@@ -80,7 +80,7 @@ public final class WatchedNode {
     }
 
     /// The last position that would survive a power failure.
-    Position lastSynced() {
+    public Position lastSynced() {
         return new Position(synced.at(synced.last()), synced.last());
     }
 
@@ -93,11 +93,11 @@ public final class WatchedNode {
     }
 
     /// The terms of a log's entries, by index.
-    public static final class Terms {
+    static final class Terms {
         private long[] terms = new long[64];
         private int size;
 
-        public long last() {
+        long last() {
             return size;
         }
 

@@ -29,7 +29,7 @@ public final class ImportRun implements AutoCloseable {
     /// Held while a thread replaces keys, because all of them use `KeyCommandMaker.TEMPORARY_KEY`.
     public final Object replacing = new Object();
     /// In the order of the shards; empty until the copy is complete.
-    public volatile List<ShardFeed> feeds = List.of();
+    private volatile List<ShardFeed> feeds = List.of();
     /// Collects the keys that the source changes; null until a comparison needs them.
     private volatile @Nullable ChangedKeys changed;
 
@@ -67,6 +67,14 @@ public final class ImportRun implements AutoCloseable {
                 ? "sorting: %,d of %,d keys".formatted(sorted, keys)
                 : progress.describe(what, copied, (double) copied / Math.max(1, keys));
         return line + rules.longKey;
+    }
+
+    public List<ShardFeed> feeds() {
+        return feeds;
+    }
+
+    public void copyCompleted(List<ShardFeed> feeds) {
+        this.feeds = feeds;
     }
 
     /// Returns the committed position.

@@ -78,12 +78,12 @@ public final class LiveImport implements AutoCloseable {
             FeedbackCheck.require(source, options.cluster());
             if (!claim.isTaken()) run.warnOfEviction();
             var resumed = flushes || found == null ? null : resume(found);
-            run.feeds = resumed == null ? copy() : resumed;
+            run.copyCompleted(resumed == null ? copy() : resumed);
         } catch (IOException failed) {
             throw ImportException.unavailable("cannot follow " + source.name(), failed);
         }
-        for (int i = 0; i < run.feeds.size(); i++)
-            run.feeds.get(i).follow(run.positionOf(source.shards().get(i)));
+        for (int i = 0; i < run.feeds().size(); i++)
+            run.feeds().get(i).follow(run.positionOf(source.shards().get(i)));
         var tasks = run.tasks;
         if (source.shards().getFirst().isOfCluster())
             tasks.start("import-slots", () -> watchSlots(tasks));
@@ -177,8 +177,8 @@ public final class LiveImport implements AutoCloseable {
         while (true) {
             run.tasks.sleep(REPORT);
             reporter.progress("following: %,d %s behind".formatted(
-                    run.feeds.stream().mapToLong(ShardFeed::lag).sum(),
-                    run.feeds.getFirst().lagUnit()));
+                    run.feeds().stream().mapToLong(ShardFeed::lag).sum(),
+                    run.feeds().getFirst().lagUnit()));
         }
     }
 

@@ -78,7 +78,7 @@ final class Switchover implements AutoCloseable {
 
     private void awaitCaughtUp() throws IOException {
         for (int i = 0; i < shards.size(); i++)
-            run.feeds.get(i).awaitCaughtUp(shards.get(i).source());
+            run.feeds().get(i).awaitCaughtUp(shards.get(i).source());
         run.writer.drain();
     }
 
