@@ -188,7 +188,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         int more = content.content().readableBytes();
         // The client could not read a refusal before it reads the replies to its earlier requests.
-        if (more > 0 && channel().isWritable() && !server.port().memory().hasRoom(more)) {
+        if (more > 0 && channel().isWritable() && !server.port().memory().admit(more)) {
             refuse(ProblemResponse.memoryFull(server.port().memory().bytesMax()));
             return;
         }

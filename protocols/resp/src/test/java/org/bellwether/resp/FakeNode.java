@@ -176,6 +176,10 @@ public final class FakeNode implements AutoCloseable {
         }).get();
     }
 
+    long memoryRejections() throws Exception {
+        return loop.submit(() -> server.state().memory().account().rejections()).get();
+    }
+
     /// Whether the node reads from the client with this port.
     boolean isRead(int port) {
         return anyConnection(port, each -> ClientSocket.of(each.channel()).isReading());

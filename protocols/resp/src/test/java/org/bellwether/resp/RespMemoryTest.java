@@ -153,6 +153,7 @@ class RespMemoryTest {
             assertEquals("-TRYAGAIN replies and requests of all Redis clients take more than "
                     + (4 << 20) + " bytes; nothing happened", reply);
             assertEquals(3, ((List<?>) other.say("MGET k k k")).size());
+            assertEquals(1, node.memoryRejections());
             assertEquals("+PONG", client.say("PING"));
         }
     }

@@ -128,6 +128,11 @@ public final class MemoryAccount {
         return waits;
     }
 
+    /// Counts a request that a part of the node has rejected because of its own memory limit.
+    public void countRejection() {
+        rejections++;
+    }
+
     /// Returns how many requests were rejected for lack of memory.
     public long rejections() {
         return rejections;

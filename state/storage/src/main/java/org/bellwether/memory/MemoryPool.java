@@ -28,6 +28,10 @@ public final class MemoryPool {
         this.account = account;
     }
 
+    public MemoryAccount account() {
+        return account;
+    }
+
     public long bytes() {
         return bytes.get();
     }

@@ -80,7 +80,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<HttpObject> {
         int bytes = content.readableBytes();
         if (request.body.size() + bytes > BODY_BYTES_MAX)
             request.refusal = RpcError.Known.TOO_LARGE.error();
-        else if (request.body.size() > 0 && !client.hasRoom(bytes))
+        else if (request.refusal == null && request.body.size() > 0 && !client.admit(bytes))
             request.refusal = RpcError.Known.TOO_MANY_REQUESTS.error();
         if (request.refusal != null) return;
         client.addMemory(bytes);

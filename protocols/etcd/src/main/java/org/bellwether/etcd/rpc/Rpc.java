@@ -244,7 +244,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     /// @throws RpcError if the clients use too much
     public final void hold(long bytes) {
         if (hasEnded) return;
-        if (bytes > 0 && heldBytes + bytes > SMALL_BYTES && !client.hasRoom(bytes))
+        if (bytes > 0 && heldBytes + bytes > SMALL_BYTES && !client.admit(bytes))
             throw RpcError.Known.TOO_MANY_REQUESTS.error();
         heldBytes += bytes;
         client.addMemory(bytes);

@@ -161,8 +161,8 @@ final class RpcClient implements ClientConnection {
         });
     }
 
-    boolean hasRoom(long more) {
-        return server.port().memory().hasRoom(more);
+    boolean admit(long more) {
+        return server.port().memory().admit(more);
     }
 
     boolean hasAmpleRoom(long more) {

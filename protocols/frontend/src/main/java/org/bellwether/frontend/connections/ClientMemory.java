@@ -111,6 +111,11 @@ public final class ClientMemory {
         return bytesMax;
     }
 
+    /// Returns the node's account, in which a port counts the requests that do not fit.
+    public MemoryAccount account() {
+        return all.pool.account();
+    }
+
     MemoryPool pool() {
         return all.pool;
     }
@@ -157,6 +162,13 @@ public final class ClientMemory {
     /// this recounts all clients if they do not fit, at most once per 10 ms.
     public boolean hasRoom(long more) {
         return fits(more) || recountIfDue() && fits(more);
+    }
+
+    /// Like [#hasRoom], for a caller that otherwise rejects its request. Counts that rejection.
+    public boolean admit(long more) {
+        if (hasRoom(more)) return true;
+        account().countRejection();
+        return false;
     }
 
     /// Whether `more` bytes would leave a quarter of the memory free.

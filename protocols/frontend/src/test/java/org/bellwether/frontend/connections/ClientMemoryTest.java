@@ -106,6 +106,16 @@ class ClientMemoryTest {
     }
 
     @Test
+    void rejectionsOfAllPortsAreCountedTogether() {
+        assertTrue(http.memory.admit(100));
+        assertFalse(http.memory.hasRoom(101));
+        assertEquals(0, shared.account().rejections());
+        assertFalse(http.memory.admit(101));
+        assertFalse(redis.memory.admit(101));
+        assertEquals(2, shared.account().rejections());
+    }
+
+    @Test
     void expectedValuesOfAllPortsAreLimited() {
         http.memory.expect(40);
         assertTrue(redis.memory.mayExpect(10));

@@ -16,7 +16,7 @@ public record ReplyMemory(ClientMemory memory, ClientMemory.Client client,
 
     /// Returns the error to send instead of a reply of `bytes` bytes, or null if it fits.
     public @Nullable Reply refusalOf(long bytes) {
-        return bytes <= ALWAYS_ALLOWED_BYTES || memory.hasRoom(bytes)
+        return bytes <= ALWAYS_ALLOWED_BYTES || memory.admit(bytes)
                 ? null
                 : ProblemResponse.memoryFull(memory.bytesMax());
     }

@@ -167,6 +167,14 @@ final class RequestMemory {
                 + " take more than " + server.memory().bytesMax() + " bytes");
     }
 
+    /// Counts the final outcome of a request if it is [#outOfMemory]. The checks cannot count,
+    /// because a read that fails one may still wait for memory and succeed.
+    void countIfRejected(Outcome outcome) {
+        if (connection.isOpen() && outcome instanceof Outcome.Overloaded
+                && outcome.equals(outOfMemory()))
+            server.memory().account().countRejection();
+    }
+
     private static long bytesOf(Outcome outcome) {
         return outcome instanceof Outcome.Applied(Result.TypedPage page, var _)
                 ? outcome.valueBytes() + (long) RespBounds.KEY_BYTES * page.keys().size()

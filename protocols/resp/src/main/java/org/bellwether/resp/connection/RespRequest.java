@@ -476,6 +476,7 @@ public final class RespRequest implements Consumer<Outcome> {
         if (writes) connection.store().order().onWriteAnswered(result);
         var memory = connection.memory();
         outcome = isFinal ? memory.keepWrite(this, result) : memory.keepRead(this, result);
+        memory.countIfRejected(outcome);
         if (outcome instanceof Outcome.Applied(var found, var _))
             session().server().counters().countLookups(found);
         onAnswered();
