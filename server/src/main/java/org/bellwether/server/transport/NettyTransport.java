@@ -235,7 +235,12 @@ public final class NettyTransport implements Transport {
         });
         for (var member : members) {
             var there = wanted.get(member.id());
-            if (there != null && !outgoing.containsKey(member.id())) dial(there);
+            if (there == null) continue;
+            var link = outgoing.get(member.id());
+            if (link == null)
+                dial(there);
+            else
+                link.update(there);
         }
         newAddresses.keySet().retainAll(outgoing.keySet());
         if (listening != null) listening.config().setAutoRead(true);

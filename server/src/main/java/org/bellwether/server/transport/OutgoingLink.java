@@ -62,7 +62,7 @@ final class OutgoingLink {
     }
 
     private final NettyTransport owner;
-    private final Member peer;
+    private Member peer;
     private final Backoff backoff;
     private final PeerResolver resolver;
 
@@ -95,6 +95,11 @@ final class OutgoingLink {
         this.backoff = new Backoff(owner.settings().random());
         this.resolver = new PeerResolver(() -> PeerResolver.lookUp(peer.peer().host()),
                 owner.loop());
+    }
+
+    /// Takes over the name from the membership. The ID and the peer address must be the same.
+    void update(Member listed) {
+        peer = listed;
     }
 
     Member peer() {

@@ -221,6 +221,19 @@ class NettyTransportTest extends TransportContract {
     }
 
     @Test
+    void aNodeThatDialedBeforeItWasListedIsNamedInWarnings() throws IOException {
+        try (var a = new TestNode(loops, 1)) {
+            try (var b = new TestNode(loops, 2)) {
+                a.connect(a);
+                b.connect(a, b);
+                a.untilLinkedTo(b);
+                a.connect(a, b);
+            }
+            a.awaitWarning("No link to node n2");
+        }
+    }
+
+    @Test
     void aMovedNodeIsDialedAtItsNewAddress() throws IOException {
         try (var unused = new Socket();
                 var a = new TestNode(loops, 1);
