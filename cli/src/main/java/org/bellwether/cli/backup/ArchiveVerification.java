@@ -71,11 +71,11 @@ final class ArchiveVerification {
 
     /// Prints the restorable time ranges and the gaps.
     void printRanges() {
-        IntStream.range(0, readers.size()).mapToObj(this::readableBy)
-                .flatMap(readable -> readable.spans().stream())
+        var byKey = IntStream.range(0, readers.size()).mapToObj(this::readableBy).toList();
+        byKey.stream().flatMap(readable -> readable.spans().stream())
                 .sorted(Comparator.comparingLong(ArchiveListing.Span::fromMillis))
                 .forEach(span -> System.out.println("can be restored: " + span));
-        listing.forRestore(unreadable).gaps().forEach(gap -> System.out.println("gap: " + gap));
+        ArchiveListing.gapsOf(byKey).forEach(gap -> System.out.println("gap: " + gap));
     }
 
     /// A restore takes one key, so it cannot combine the objects of two readers.

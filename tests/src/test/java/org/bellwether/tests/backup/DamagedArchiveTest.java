@@ -179,6 +179,23 @@ class DamagedArchiveTest extends SingleNodeFixture {
     }
 
     @Test
+    void logWithoutAFullBackupOfItsKeyIsAGap() throws Exception {
+        var earlier = " --key-file " + Files.writeString(dir.resolve("earlier"), "e".repeat(32));
+        var current = " --key-file " + Files.writeString(dir.resolve("current"), "c".repeat(32));
+        try (var _ = start(1 << 30)) {
+            schedule("--log-every 1h" + earlier);
+            write("before");
+            schedule("--log-every 1h" + current);
+            write("after");
+        }
+        harm(objects(FULL).getLast(), Harm.DELETE);
+        var said = bell(Exit.NO,
+                "backups list --verify --from " + dir.resolve("backups") + current + earlier);
+        assertSays("with any one of these keys", said);
+        assertSays("gap: ", said);
+    }
+
+    @Test
     void unencryptedBackupsAreRefusedWithAKey_andTheAdviceWorks() throws Exception {
         createArchive("");
         var backups = dir.resolve("backups");

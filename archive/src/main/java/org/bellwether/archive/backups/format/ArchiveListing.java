@@ -139,18 +139,22 @@ public final class ArchiveListing {
         return null;
     }
 
-    /// Returns the times after the oldest backup that cannot be restored, the oldest first.
-    public List<Span> gaps() {
-        var spans = spans();
+    /// Returns the times after the oldest backup that none of these listings restores on its own.
+    ///
+    /// @param listings [subsets][#forRestore] of one listing
+    public static List<Span> gapsOf(List<ArchiveListing> listings) {
+        var spans = listings.stream().flatMap(listing -> listing.spans().stream())
+                .sorted(Comparator.comparingLong(Span::fromMillis)).toList();
+        if (spans.isEmpty()) return List.of();
         var gaps = new ArrayList<Span>();
-        for (int i = 1; i < spans.size(); i++) {
-            long from = spans.get(i - 1).untilMillis();
-            long until = spans.get(i).fromMillis();
-            gaps.add(new Span(from, until));
+        long reached = spans.getFirst().fromMillis();
+        for (var span : spans) {
+            if (span.fromMillis() > reached) gaps.add(new Span(reached, span.fromMillis()));
+            reached = Math.max(reached, span.untilMillis());
         }
-        if (!spans.isEmpty() && chainFor(NEWEST) == null)
-            gaps.add(new Span(spans.getLast().untilMillis(), end.millis()));
-        return gaps;
+        if (listings.stream().allMatch(listing -> listing.chainFor(NEWEST) == null))
+            gaps.add(new Span(reached, listings.getFirst().end.millis()));
+        return List.copyOf(gaps);
     }
 
     /// Returns the times that can be restored, the oldest first.
