@@ -17,6 +17,8 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
     public ExecutionStatus configure(LoggerContext loggers) {
         // Without a listener, Logback prints its own status to standard output, which scripts read.
         loggers.getStatusManager().add(new NopStatusListener());
+        // Netty warns if the machine has no MAC address, which it wants only for channel IDs.
+        loggers.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         applyDefaults(loggers);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }

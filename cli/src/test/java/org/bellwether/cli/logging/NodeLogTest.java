@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.util.internal.MacAddressUtil;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,15 @@ class NodeLogTest {
             assertEquals(Thread.currentThread().getName(), fields.get("thread"));
             assertEquals(message + "?", fields.get("message"));
             assertTrue(NodeJson.text(fields, "stack_trace").contains("why"), line);
+        }
+    }
+
+    @Test
+    void missingMacAddressIsNoWarning() throws Exception {
+        try (var _ = new NodeLog(LogLevel.DEBUG, false, output::add)) {
+            LoggerFactory.getLogger(MacAddressUtil.class).warn("hidden");
+            library.warn("shown");
+            assertTrue(output.take().endsWith("shown"));
         }
     }
 
