@@ -8,7 +8,7 @@ export const TROUBLES = {
   'disk_full': ['disk full', 'Free space on its disk, or delete keys.'],
   'slow_disk': ['slow disk', 'Look for other processes that use its disk.'],
   'far_behind': ['high replication lag', 'It catches up automatically. If the lag persists, check its network and disk.'],
-  'slow_processor': ['CPU starved', 'Give it more CPU, or stop other processes on its machine.'],
+  'slow_processor': ['short of CPU or memory', 'If its GC pauses are long, raise its memory limit. Otherwise, give it more CPU.'],
 };
 
 /** @param {!Member} member @return {string} the class of its colour */

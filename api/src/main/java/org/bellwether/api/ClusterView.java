@@ -103,7 +103,7 @@ public record ClusterView(ClusterId id, long term, @Nullable NodeId leader, int 
         FAR_BEHIND("it is far behind"),
         /// Its process stands still for at least two thirds of the time: because of other processes, the limit of its container,
         /// or a heap that is too small.
-        SLOW_PROCESSOR("it gets too little CPU time");
+        SLOW_PROCESSOR("it stalls for lack of CPU time, or in GC pauses for lack of memory");
 
         private final String text;
 

@@ -48,6 +48,9 @@ class SlowProcessorTest {
             Await.eagerly("another leader that names the trouble", () -> cluster.nodes().stream()
                     .anyMatch(node -> node != starved && node.view().leads()
                             && names(node, starved)));
+            Await.eagerly("a warning that names both causes", () -> cluster.leader().store.cluster()
+                    .join().warnings().stream()
+                    .anyMatch(text -> text.contains("CPU") && text.contains("memory")));
             ended.set(true);
         }
     }
