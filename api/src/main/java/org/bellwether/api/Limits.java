@@ -88,7 +88,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int RESP_STRANGER_ARGUMENTS_MAX = 10;
     /// One such argument; Redis's own limit.
     public static final int RESP_STRANGER_ARGUMENT_BYTES_MAX = 16_384;
-    /// Recommended heap size. With a smaller heap, a node logs a warning at its start.
+    /// Recommended heap size. With less than half of it, a node logs a warning at its start.
     public static final long HEAP_BYTES_MIN = 512L * 1024 * 1024;
     /// Memory for all HTTP clients of one node: requests, and responses that the clients have not read. A quarter of the heap
     /// if that is less. Above this limit, reads and request bodies are refused, and the connection that holds most is closed.

@@ -241,16 +241,13 @@ public final class ServeCommand implements Runnable {
 
     /// Returns a warning if the heap is too small for a node, or null.
     public static @Nullable String heapWarning(long bytes) {
-        // Some garbage collectors report less than the configured size.
-        if (bytes >= Limits.HEAP_BYTES_MIN / 16 * 15) return null;
         // The smallest --memory-limit gives half of the recommended heap.
-        var effect = bytes >= Limits.HEAP_BYTES_MIN / 32 * 15
-                ? "limits are lower, and large requests wait for memory or are rejected more often"
-                : "under load the node may run out of memory and halt";
-        return ("a heap of %d MB is small: %s. A container needs 256 MB for small data, and 512 MB"
-                + " for heavy load. To end this warning, give the node 1 GB, or its heap %d MB"
-                + " (JDK_JAVA_OPTIONS=-Xmx%3$dm)")
-                .formatted(bytes >> 20, effect, Limits.HEAP_BYTES_MIN >> 20);
+        long enough = Limits.HEAP_BYTES_MIN / 2;
+        // Some garbage collectors report less than the configured size.
+        if (bytes >= enough / 16 * 15) return null;
+        return ("a heap of %d MB is small: under heavy load or with large values, the node may run"
+                + " out of memory and exit. Give its container 512 MB, or its heap %d MB"
+                + " (JDK_JAVA_OPTIONS=-Xmx%2$dm)").formatted(bytes >> 20, enough >> 20);
     }
 
     private static String describe(Address bound, Address advertised) {

@@ -1,6 +1,7 @@
 package org.bellwether.tests.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -79,14 +80,12 @@ class ShellTest {
 
     /// Nodes of the tests have 256 MB.
     @Test
-    void nodeWarnsAboutASmallHeap() {
-        assertTrue(node.text().contains("MB is small"), node::text);
-        var said = String.valueOf(ServeCommand.heapWarning(256 << 20));
-        assertTrue(said.contains("256 MB") && said.contains("JDK_JAVA_OPTIONS=-Xmx512m"), said);
-        assertTrue(said.contains("limits are lower"), said);
-        assertTrue(String.valueOf(ServeCommand.heapWarning(128 << 20)).contains("may run out"));
-        // The size that the serial collector reports for -Xmx512m.
-        assertNull(ServeCommand.heapWarning(494 << 20));
+    void nodeWarnsOnlyBelowTheHeapOfTheSmallestMemoryLimit() {
+        assertFalse(node.text().contains("MB is small"), node::text);
+        var said = String.valueOf(ServeCommand.heapWarning(128 << 20));
+        assertTrue(said.contains("128 MB is small") && said.contains("-Xmx256m"), said);
+        // The size that the serial collector reports for -Xmx256m.
+        assertNull(ServeCommand.heapWarning(247 << 20));
     }
 
     @Test
