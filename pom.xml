@@ -359,6 +359,13 @@
       </dependency>
       <dependency>
         <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
         <artifactId>bellwether-frontend</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

@@ -202,6 +202,11 @@
           <artifactId>bellwether-core</artifactId>
           <type>test-jar</type>
         </dependency>
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-server</artifactId>
+          <type>test-jar</type>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -11,6 +11,7 @@
   <name>Bellwether · server</name>
   <description>Wiring and life cycle of a node, its data directory, and its links to other nodes.</description>
   <properties>
+    <tests.jar.phase>package</tests.jar.phase>
     <tests.leaks>${tests.leaks.watched}</tests.leaks>
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- All remaining modules wait for this one, so its tests can use two cores. -->

@@ -104,6 +104,11 @@
         </dependency>
         <dependency>
           <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-server</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>org.bellwether</groupId>
           <artifactId>bellwether-resp</artifactId>
           <type>test-jar</type>
         </dependency>

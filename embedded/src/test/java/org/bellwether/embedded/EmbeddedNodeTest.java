@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,13 +81,11 @@ class EmbeddedNodeTest {
         var refused = assertThrows(NodeStartException.class,
                 () -> EmbeddedNode.join(config(3), http));
         assertTrue(String.valueOf(refused.getMessage()).contains("NodeConfig.token"));
-        try (var admin = ClientTls.trusting(Files.readString(dir.resolve("n1/ca.pem")))
-                .configure(HttpClient.newBuilder()).build()) {
-            var token = admin.send(HttpRequest
-                    .newBuilder(URI.create("https://" + http + "/v1/invitations?timeout=30s"))
-                    .header("Authorization", "Bearer admin.a good password")
-                    .POST(HttpRequest.BodyPublishers.noBody()).build(),
-                    HttpResponse.BodyHandlers.ofString()).body()
+        var tls = ClientTls.trusting(Files.readString(dir.resolve("n1/ca.pem")));
+        try (var admin = new TestHttp(tls::configure)) {
+            var uri = URI.create("https://" + http + "/v1/invitations?timeout=30s");
+            var token = admin.send(TestHttp.request("POST", uri, "")
+                    .header("Authorization", "Bearer admin.a good password")).body()
                     .replaceAll(".*\"token\":\"|\"}", "");
             var third = add(EmbeddedNode.join(config(3).token(token), http));
             assertEquals(VALUE, client(third).get(KEY).join().orElseThrow().value());

@@ -20,15 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.bellwether.api.Address;
 import org.bellwether.raft.Membership;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
-import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,20 +42,22 @@ class MembershipApiTest {
 
     private final TestHttp client = new TestHttp();
     private final AtomicInteger unique = new AtomicInteger();
-    private final List<Server> servers = new ArrayList<>();
+    private LocalServers nodes;
+    private List<Server> servers;
     /// Bound, but not listening: connections to the nodes that never start are refused, and no other program gets their
     /// ports.
     private final List<Socket> reserved = new ArrayList<>();
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
-        servers.addAll(cluster(dir, 3));
+        nodes = new LocalServers(dir);
+        servers = nodes.startCluster(3, nodes::config);
         awaitLeader();
     }
 
     @AfterAll
     void stop() throws IOException {
-        servers.forEach(Server::close);
+        nodes.close();
         client.close();
         for (var socket : reserved)
             socket.close();
@@ -71,23 +69,6 @@ class MembershipApiTest {
         reserved.add(socket);
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         return "127.0.0.1:" + socket.getLocalPort();
-    }
-
-    private static List<Server> cluster(Path dir, int nodes) throws Exception {
-        int port = Ports.row(2 * nodes);
-        var founders = new ArrayList<Founder>();
-        for (int i = 1; i <= nodes; i++) {
-            founders.add(new Founder(dir.resolve("n" + i), "n" + i,
-                    new Address("127.0.0.1", port++), new Address("127.0.0.1", port++)));
-        }
-        Bootstrap.createCluster(founders);
-        var started = new ArrayList<Server>();
-        for (var founder : founders) {
-            started.add(Server.start(new ServerConfig(founder.dir(), null, null, false), why -> {
-                throw new AssertionError(why);
-            }));
-        }
-        return started;
     }
 
     // Join.
@@ -179,11 +160,12 @@ class MembershipApiTest {
     @Test
     void theNumberOfNodesIsLimited_andTheLastVoterCannotBeRemoved(@TempDir Path dir)
             throws Exception {
-        try (var only = cluster(dir, 1).getFirst()) {
+        try (var single = new LocalServers(dir)) {
+            var only = single.startCluster(1, single::config).getFirst();
             Await.eagerly("a leader", () -> ask(only, "GET", "/readyz").statusCode() == 200);
             assertProblem(409, "conflict", "it is the only voter",
                     ask(only, "DELETE", "/v1/cluster/members/n1"));
-            for (int nodes = 2; nodes <= 64; nodes++) {
+            for (int count = 2; count <= 64; count++) {
                 var answer = ask(only, "POST", join("", UUID.randomUUID().toString()));
                 assertEquals(200, answer.statusCode(), answer::body);
             }

@@ -10,21 +10,15 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.testing.Await;
-import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,30 +33,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HandoverTest {
     private static final int SOME = 20;
 
-    private final List<Address> ports = new ArrayList<>();
-    private final List<Server> servers = new ArrayList<>();
+    private LocalServers nodes;
+    private List<Server> servers;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        int port = Ports.row(9);
-        var founders = new ArrayList<Bootstrap.Founder>();
-        for (int i = 0; i < 3; i++) {
-            ports.add(new Address("127.0.0.1", port++));
-            founders.add(new Bootstrap.Founder(dir.resolve("n" + i), "n" + i,
-                    new Address("127.0.0.1", port++), new Address("127.0.0.1", port++)));
-        }
-        Bootstrap.createCluster(founders);
-        for (int i = 0; i < 3; i++) {
-            servers.add(Server.start(new ServerConfig(founders.get(i).dir(), null, null, false)
-                    .withStorage(StorageKind.MEMORY)
-                    .withResp(ports.get(i), null, Consistency.LINEARIZABLE, null), _ -> {}));
-        }
+        nodes = new LocalServers(dir);
+        servers = nodes.startCluster(3);
         makeLeader(0);
     }
 
     @AfterEach
     void stop() {
-        servers.forEach(Server::close);
+        nodes.close();
     }
 
     private Outcome write(int node, Command command) {
@@ -75,7 +58,7 @@ class HandoverTest {
     }
 
     private RespClient connect(int node) throws IOException {
-        return new RespClient(ports.get(node));
+        return new RespClient(nodes.resp(node + 1));
     }
 
     @Test
@@ -120,7 +103,7 @@ class HandoverTest {
     /// Keeps a pipeline of reads and writes filled, and returns the first error.
     private @Nullable String incrementUntilClosed(AtomicLong answered) throws IOException {
         var requests = "INCR redis\r\nTYPE redis\r\n";
-        try (var socket = new Socket(ports.getFirst().host(), ports.getFirst().port())) {
+        try (var socket = new Socket(nodes.resp(1).host(), nodes.resp(1).port())) {
             var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             socket.getOutputStream().write(requests.repeat(3).getBytes(UTF_8));
             for (var reply = in.readLine(); reply != null; reply = in.readLine()) {

@@ -7,17 +7,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.api.Address;
 import org.bellwether.api.Command;
-import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.testing.Await;
-import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,42 +33,26 @@ class ScriptClusterTest {
                 callback = function(keys) return redis.call('get', keys[1]) end}""";
     private static final int WITHOUT_PORT = 2;
 
-    private final List<ServerConfig> configs = new ArrayList<>();
-    private final List<Address> ports = new ArrayList<>();
-    private final List<Server> servers = new ArrayList<>();
+    private LocalServers nodes;
+    private List<Server> servers;
 
     @BeforeAll
     void create(@TempDir Path dir) throws Exception {
-        int port = Ports.row(8);
-        var founders = new ArrayList<Bootstrap.Founder>();
-        for (int i = 0; i <= WITHOUT_PORT; i++) {
-            var founder = new Bootstrap.Founder(dir.resolve("n" + i), "n" + i,
-                    new Address("127.0.0.1", port++), new Address("127.0.0.1", port++));
-            founders.add(founder);
-            var config = new ServerConfig(founder.dir(), null, null, false)
-                    .withStorage(StorageKind.MEMORY)
-                    .withScriptTime(FakeNode.HANG);
-            if (i < WITHOUT_PORT) {
-                ports.add(new Address("127.0.0.1", port++));
-                config = config.withResp(ports.getLast(), null, Consistency.LINEARIZABLE, null)
-                        .withRespFlush();
-            }
-            configs.add(config);
-        }
-        Bootstrap.createCluster(founders);
-        for (var config : configs)
-            servers.add(start(config));
+        nodes = new LocalServers(dir);
+        servers = nodes.startCluster(3, this::config);
     }
 
-    private static Server start(ServerConfig config) throws StartException {
-        return Server.start(config, why -> {
-            throw new AssertionError(why);
-        });
+    private ServerConfig config(int number) {
+        var config = number == WITHOUT_PORT + 1
+                ? new ServerConfig(nodes.folder(number), nodes.http(number), nodes.peer(number),
+                        false)
+                : nodes.config(number).withRespFlush();
+        return config.withStorage(StorageKind.MEMORY).withScriptTime(FakeNode.HANG);
     }
 
     @AfterAll
     void stop() {
-        servers.forEach(Server::close);
+        nodes.close();
     }
 
     private void moveLeadershipTo(int node) {
@@ -90,7 +70,7 @@ class ScriptClusterTest {
     }
 
     private RespClient connect(int node) throws IOException {
-        return new RespClient(ports.get(node));
+        return new RespClient(nodes.resp(node + 1));
     }
 
     @Test
@@ -273,9 +253,7 @@ class ScriptClusterTest {
             assertEquals(7L, first.say("EVALSHA " + evaluated + " 0"));
         }
         stop();
-        servers.clear();
-        for (var config : configs)
-            servers.add(start(config));
+        servers = nodes.startCluster(3, this::config);
         moveLeadershipTo(0);
         try (var first = connect(0); var second = connect(1)) {
             assertEquals(2L, second.say("EVALSHA " + sha + " 1 k"));
@@ -292,12 +270,12 @@ class ScriptClusterTest {
 
     /// A subscription does not wait for a node that was silent, as on a busy machine. But those of one
     /// node arrive in their order.
-    private void awaitSubscriptionsOnLeader() throws IOException, InterruptedException {
+    private void awaitSubscriptionsOnLeader() throws IOException {
         try (var first = connect(0); var second = connect(1); var asking = connect(0)) {
             first.say("SUBSCRIBE probe");
             second.say("SUBSCRIBE probe");
-            while ((Long) asking.call("EVAL", "return redis.call('publish', 'probe', '')", "0") < 2)
-                Thread.sleep(10);
+            Await.until("both subscriptions", () -> (Long) asking.call("EVAL",
+                    "return redis.call('publish', 'probe', '')", "0") >= 2);
         }
     }
 }

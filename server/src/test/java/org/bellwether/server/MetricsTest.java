@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -13,22 +12,15 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
-import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
-import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,42 +38,28 @@ class MetricsTest {
             .compile("\\b(bellwether|jvm|process)_[a-z0-9_]+\\b");
 
     private final TestHttp client = new TestHttp();
-    private final List<Server> servers = new ArrayList<>();
+    private LocalServers nodes;
+    private List<Server> servers;
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
-        int port = Ports.row(6);
-        var founders = new ArrayList<Founder>();
-        for (var name : List.of("n1", "n2")) {
-            founders.add(new Founder(dir.resolve(name), name, new Address("127.0.0.1", port++),
-                    new Address("127.0.0.1", port++)));
-        }
-        Bootstrap.createCluster(founders);
-        for (var founder : founders) {
-            var resp = new Address("127.0.0.1", port++);
-            var config = new ServerConfig(founder.dir(), null, null, false)
-                    .withResp(resp, null, Consistency.LINEARIZABLE, null);
-            servers.add(Server.start(config, why -> {
-                throw new AssertionError(why);
-            }));
-        }
+        nodes = new LocalServers(dir);
+        servers = nodes.startCluster(2, nodes::config);
         for (var server : servers)
-            while (get(server, "/readyz").statusCode() != 200)
-                LockSupport.parkNanos(1_000_000);
+            Await.until("a ready node", () -> get(server, "/readyz").statusCode() == 200);
         // The series of Redis errors begins with the first one.
-        try (var redis = new Socket(InetAddress.getLoopbackAddress(), port - 1)) {
+        try (var redis = new Socket(nodes.resp(2).host(), nodes.resp(2).port())) {
             redis.getOutputStream().write("NONSENSE\r\n".getBytes(US_ASCII));
             assertEquals('-', redis.getInputStream().read());
         }
         // These series begin when the leader has heard its peer.
         for (var series : List.of("bellwether_peer_lag_bytes", "bellwether_peer_lag_seconds"))
-            while (!get(leader(), "/metrics").body().contains(series))
-                LockSupport.parkNanos(1_000_000);
+            Await.until(series, () -> get(leader(), "/metrics").body().contains(series));
     }
 
     @AfterAll
     void stop() {
-        servers.forEach(Server::close);
+        nodes.close();
         client.close();
     }
 

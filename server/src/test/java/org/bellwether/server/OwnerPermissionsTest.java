@@ -99,12 +99,8 @@ class OwnerPermissionsTest {
     void onlyTheOwnerCanReadTheDataOfARunningNodeInASharedFolder() throws Exception {
         var node = Files.createDirectory(dir.resolve("node"));
         Files.setPosixFilePermissions(node, PosixFilePermissions.fromString("rwxr-xr-x"));
-        int port = Ports.row(2);
-        Bootstrap.createCluster(List.of(new Bootstrap.Founder(node, "n1",
-                new Address("127.0.0.1", port), new Address("127.0.0.1", port + 1))));
-        Server.start(new ServerConfig(node, null, null, false), why -> {
-            throw new AssertionError(why);
-        }).close();
+        Bootstrap.createCluster(List.of(new Bootstrap.Founder(node, "n1", HTTP, PEER)));
+        LocalServers.startExisting(new ServerConfig(node, null, null, false)).close();
         for (var folder : List.of(node, node.resolve(DataFolder.LOG))) {
             try (var files = Files.list(folder)) {
                 for (var file : files.toList())

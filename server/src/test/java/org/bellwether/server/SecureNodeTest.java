@@ -15,10 +15,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,8 +24,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
@@ -50,6 +45,8 @@ import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.ClusterRecovery;
 import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.testing.Await;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -68,21 +65,23 @@ class SecureNodeTest {
     private final int ports = Ports.row(3);
     private final Address http = new Address("127.0.0.1", ports);
     private final Address resp = new Address("127.0.0.1", ports + 2);
-    private final HttpClient client = ClientTls.trusting(AUTHORITY.certificatePem())
-            .configure(HttpClient.newBuilder()).build();
+    /// Offers HTTP/2 in the handshake, as browsers do.
+    private final TestHttp client = new TestHttp(builder -> ClientTls
+            .trusting(AUTHORITY.certificatePem()).configure(builder)
+            .version(HttpClient.Version.HTTP_2));
 
     @TempDir
     Path dir;
 
     @AfterEach
     void closeClient() {
-        client.shutdownNow();
+        client.close();
     }
 
     private ServerConfig config(String folder) {
-        return new ServerConfig(dir.resolve(folder), http, new Address("127.0.0.1", ports + 1),
-                false).withStorage(StorageKind.MEMORY)
-                .withResp(resp, null, Consistency.LINEARIZABLE, null);
+        var peer = new Address("127.0.0.1", ports + 1);
+        return LocalServers.config(dir.resolve(folder), http, peer, resp)
+                .withStorage(StorageKind.MEMORY);
     }
 
     private Server create(ServerConfig config) throws StartException {
@@ -91,17 +90,17 @@ class SecureNodeTest {
     }
 
     private static Server start(ServerConfig config) throws StartException {
-        var server = Server.start(config, _ -> {});
+        var server = LocalServers.startExisting(config);
         assertInstanceOf(Outcome.Applied.class, server.client(Runnable::run)
                 .read(new Read.Size(), Consistency.LINEARIZABLE, HANG).join());
         return server;
     }
 
     private HttpResponse<String> ask(String method, String target, String login) throws Exception {
-        var request = HttpRequest.newBuilder(URI.create("https://" + http + target)).timeout(HANG)
-                .method(method, BodyPublishers.ofString(method.equals("PUT") ? "the value" : ""));
+        var request = TestHttp.request(method, URI.create("https://" + http + target),
+                method.equals("PUT") ? "the value" : "");
         if (!login.isEmpty()) request.header("Authorization", "Bearer " + login);
-        return client.send(request.build(), BodyHandlers.ofString());
+        return client.send(request);
     }
 
     private HttpResponse<String> asAdmin(String method, String target) throws Exception {
@@ -118,14 +117,6 @@ class SecureNodeTest {
         try (var socket = connect(to)) {
             socket.getOutputStream().write(request.getBytes(US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), US_ASCII);
-        }
-    }
-
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + HANG.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, "waited in vain for " + what);
-            LockSupport.parkNanos(50_000_000);
         }
     }
 
@@ -242,12 +233,13 @@ class SecureNodeTest {
 
             Files.writeString(certificate, second.certificatePem());
             // Our own programs still get the certificate of the cluster.
-            await("a warning",
+            Await.until("a warning",
                     () -> asAdmin("GET", "/v1/cluster").body().contains("does not belong"));
             assertTrue(isShown(first, "localhost"));
             Files.writeString(key, second.keyPem());
-            await("the new certificate", () -> isShown(second, "localhost"));
-            await("its end", () -> asAdmin("GET", "/v1/cluster").body().contains("is valid until"));
+            Await.until("the new certificate", () -> isShown(second, "localhost"));
+            Await.until("its end",
+                    () -> asAdmin("GET", "/v1/cluster").body().contains("is valid until"));
         }
     }
 
@@ -261,7 +253,8 @@ class SecureNodeTest {
             assertTrue(isShown(served, "localhost"));
             Files.writeString(file,
                     OtherCertificate.create("secp256k1", "CN=localhost", end, false).pem());
-            await("a warning", () -> asAdmin("GET", "/v1/cluster").body().contains("cannot sign"));
+            Await.until("a warning",
+                    () -> asAdmin("GET", "/v1/cluster").body().contains("cannot sign"));
             assertTrue(asAdmin("GET", "/metrics").body()
                     .contains("bellwether_self_check_failing{check=\"tls_cert\"} 1"));
             assertTrue(isShown(served, "localhost"));
@@ -288,12 +281,10 @@ class SecureNodeTest {
     }
 
     private boolean isShown(OtherCertificate certificate, String host) throws Exception {
-        try (var other = ClientTls.trusting(certificate.certificatePem())
-                .configure(HttpClient.newBuilder()).build()) {
-            return other.send(HttpRequest
-                    .newBuilder(URI.create("https://" + host + ":" + http.port() + "/livez"))
-                    .build(),
-                    BodyHandlers.discarding()).statusCode() == 200;
+        var uri = URI.create("https://" + host + ":" + http.port() + "/livez");
+        try (var other = new TestHttp(
+                ClientTls.trusting(certificate.certificatePem())::configure)) {
+            return other.send(TestHttp.request("GET", uri, "")).statusCode() == 200;
         } catch (SSLHandshakeException untrusted) {
             return false;
         }

@@ -8,7 +8,6 @@ import org.bellwether.api.Consistency;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Timeout;
@@ -32,8 +31,7 @@ class UnprotectedPortsTest {
                 .withAdvertised(null, new Address("127.0.0.1", peer.port()))
                 .withResp(new Address("127.0.0.1", ports + 2), null, Consistency.LINEARIZABLE,
                         hasPassword ? PortPassword.of("secret") : null);
-        Bootstrap.createSingleNodeCluster(config, "n1", 1);
-        try (var _ = Server.start(config, _ -> {})) {
+        try (var _ = LocalServers.startSingle(config)) {
             var status = TestHttp.once(TestHttp.request("GET", http, "/v1/cluster")).body();
             assertEquals(warns, status.contains("keys are open on --peer " + peer + ";"), status);
         }

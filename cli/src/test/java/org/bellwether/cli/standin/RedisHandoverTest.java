@@ -11,18 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.server.Server;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,8 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedisHandoverTest {
     private static final String OLD_AOF = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\nfirst\r\n";
 
-    private final int port = Ports.row(6);
     private StorageKind storage = StorageKind.ROCKSDB;
+    private LocalServers nodes;
     private Path dir;
     private Path nodeDir;
     private RedisFiles files;
@@ -44,6 +41,7 @@ class RedisHandoverTest {
     @BeforeEach
     void useVolume(@TempDir Path directory) throws IOException {
         dir = directory;
+        nodes = new LocalServers(dir);
         nodeDir = dir.resolve("bellwether");
         files = new RedisFiles(dir, "own.rdb", true, "own.aof", "parts", true);
         Files.writeString(dir.resolve("own.aof"), OLD_AOF);
@@ -107,8 +105,8 @@ class RedisHandoverTest {
 
     @Test
     void aNodeWithOtherVotersIsRefused() throws Exception {
-        Bootstrap.createCluster(List.of(Bootstrap.firstNode(config(nodeDir, port), "n1"),
-                Bootstrap.firstNode(config(dir.resolve("other"), port + 3), "n2")));
+        Bootstrap.createCluster(List.of(Bootstrap.firstNode(config(nodeDir, 1), "n1"),
+                Bootstrap.firstNode(config(dir.resolve("other"), 2), "n2")));
         goBack(Exit.NO, "bell scale --keep n1 --voters 1");
         assertTrue(Bootstrap.isNode(nodeDir));
         assertFalse(Files.exists(dir.resolve("dump.rdb")));
@@ -123,22 +121,18 @@ class RedisHandoverTest {
     private void serve(Object... words) throws StartException, IOException {
         new StartRecord(files, List.of()).save();
         new RedisVolume(files, nodeDir).prepare(false, staged -> {
-            Bootstrap.createSingleNodeCluster(config(staged, port), "n1");
-            return config(nodeDir, port);
+            Bootstrap.createSingleNodeCluster(config(staged, 1), "n1");
+            return config(nodeDir, 1);
         });
-        try (var _ = Server.start(config(nodeDir, port), _ -> {});
-                var node = RespSocket.open(new Endpoint(at(port), null, Endpoint.Account.NONE))) {
+        try (var _ = LocalServers.startExisting(config(nodeDir, 1));
+                var node = RespSocket.open(
+                        new Endpoint(nodes.resp(1), null, Endpoint.Account.NONE))) {
             node.call(words);
         }
     }
 
-    private ServerConfig config(Path directory, int first) {
-        return new ServerConfig(directory, at(first + 1), at(first + 2), false)
-                .withResp(at(first), null, Consistency.LINEARIZABLE, null).withStorage(storage);
-    }
-
-    private static Address at(int port) {
-        return new Address("127.0.0.1", port);
+    private ServerConfig config(Path directory, int number) {
+        return nodes.config(number).withDir(directory).withStorage(storage);
     }
 
     private String oldText(String name) throws IOException {

@@ -10,15 +10,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RespSocket;
-import org.bellwether.server.Server;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,14 +32,14 @@ class RedisVolumeTest {
     private static final String INCREMENT = "appendonlydir/appendonly.aof.1.incr.aof";
     private static final String TORN = "*3\r\n$3\r\nSE";
 
-    private final int port = Ports.row(3);
-    private final Address resp = new Address("127.0.0.1", port);
+    private LocalServers nodes;
     private Path dir;
     private Path nodeDir;
 
     @BeforeEach
     void useVolume(@TempDir Path directory) {
         dir = directory;
+        nodes = new LocalServers(dir);
         nodeDir = dir.resolve("bellwether");
     }
 
@@ -157,20 +154,15 @@ class RedisVolumeTest {
     }
 
     private ServerConfig create(Path directory) throws StartException {
-        var config = config(directory);
+        var config = nodes.config(1).withDir(directory);
         Bootstrap.createSingleNodeCluster(config, "n1");
         return config;
     }
 
-    private ServerConfig config(Path directory) {
-        return new ServerConfig(directory, new Address(resp.host(), port + 1),
-                new Address(resp.host(), port + 2), false)
-                .withResp(resp, null, Consistency.LINEARIZABLE, null);
-    }
-
     private String ask(Object... words) throws StartException, IOException {
-        try (var _ = Server.start(config(nodeDir), _ -> {});
-                var node = RespSocket.open(new Endpoint(resp, null, Endpoint.Account.NONE))) {
+        try (var _ = LocalServers.startExisting(nodes.config(1).withDir(nodeDir));
+                var node = RespSocket.open(
+                        new Endpoint(nodes.resp(1), null, Endpoint.Account.NONE))) {
             return RespSocket.text(node.call(words));
         }
     }

@@ -73,7 +73,7 @@ class BackupHttpTest {
     void laterWritesAreNotInABackup(@TempDir Path folder) throws Exception {
         try (var node = new HttpNode(folder, Limits.DEFAULT)) {
             fill(node);
-            var request = HttpRequest.newBuilder(node.uri("/v1/backup")).build();
+            var request = HttpRequest.newBuilder(node.uri("/v1/backup"));
             var slow = node.client.send(request, BodyHandlers.ofInputStream());
             try (InputStream body = slow.body()) {
                 for (int i = 0; i < KEYS; i++)

@@ -16,13 +16,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.testing.TestHttp;
 import org.jspecify.annotations.Nullable;
 
 /// A [TestServer] with Java's HTTP client.
 final class HttpNode implements AutoCloseable {
     private final TestServer server;
     final int port;
-    final HttpClient client = HttpClient.newHttpClient();
+    /// Asks for an upgrade to HTTP/2, as Java's client does by default.
+    final TestHttp client = new TestHttp(builder -> builder.version(HttpClient.Version.HTTP_2));
 
     HttpNode(Path folder, Limits limits) throws Exception {
         server = new TestServer(folder,
@@ -42,7 +44,7 @@ final class HttpNode implements AutoCloseable {
                 method,
                 body == null ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
         if (headers.length > 0) request.headers(headers);
-        return client.send(request.build(), BodyHandlers.ofByteArray());
+        return client.send(request, BodyHandlers.ofByteArray());
     }
 
     HttpResponse<byte[]> put(String key, String value, String... headers) throws Exception {
@@ -76,8 +78,7 @@ final class HttpNode implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        // `close` would wait for requests that a failed test has left open.
-        client.shutdownNow();
+        client.close();
         server.close();
     }
 }

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.bellwether.api.Address;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.frontend.FrontEnd;
@@ -20,12 +19,10 @@ import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.http.HttpServer;
 import org.bellwether.http.routes.NodeSecurity;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.JoinFiles;
-import org.bellwether.transport.Ports;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterFileVersionsTest {
-    private final List<Server> servers = new ArrayList<>();
+    private LocalServers nodes;
     private final List<CompletableFuture<FrontEnd.Host>> hosts = new ArrayList<>();
     private Path dir;
     private FileHolder first;
@@ -65,8 +62,7 @@ class ClusterFileVersionsTest {
         }
 
         void sees(Declaration file) throws InterruptedException {
-            while (writer().readyCluster() == null)
-                Thread.sleep(10);
+            Await.until("a ready node", () -> writer().readyCluster() != null);
             writer().catchUp();
             for (int i = 0; i < 3; i++)
                 watch.check(() -> file, passwords);
@@ -76,25 +72,21 @@ class ClusterFileVersionsTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         dir = folder;
-        int port = Ports.row(6);
-        var founders = List.of(
-                new Bootstrap.Founder(dir.resolve("n1"), "n1", local(port), local(port + 1)),
-                new Bootstrap.Founder(dir.resolve("n2"), "n2", local(port + 3), local(port + 4)));
+        nodes = new LocalServers(dir);
         long now = System.currentTimeMillis();
-        Bootstrap.createCluster(founders, 2, InitialSecurity
+        Bootstrap.createCluster(List.of(nodes.node(1), nodes.node(2)), 2, InitialSecurity
                 .create(Certificates.createAuthority(now), "password of the admin", true, now)
                 .settings());
-        for (var each : founders) {
+        nodes.startCluster(2, number -> {
             var host = new CompletableFuture<FrontEnd.Host>();
             hosts.add(host);
-            var access = new FrontEnd.Port("test", local(each.peer().port() + 1), null, node -> {
+            var access = new FrontEnd.Port("test", nodes.extra(number), null, node -> {
                 host.complete(node);
                 return new HttpServer(node.store(), node.loop(), "test",
                         new NodeSecurity(node.security(), node.tls(), _ -> false, () -> 0));
             });
-            servers.add(Server.start(new ServerConfig(each.dir(), each.http(), each.peer(), false)
-                    .withStorage(StorageKind.MEMORY).withFrontEnd(access), _ -> {}));
-        }
+            return nodes.inMemory(number).withFrontEnd(access);
+        });
     }
 
     @BeforeEach
@@ -109,11 +101,7 @@ class ClusterFileVersionsTest {
 
     @AfterAll
     void stop() {
-        servers.forEach(Server::close);
-    }
-
-    private static Address local(int port) {
-        return new Address("127.0.0.1", port);
+        nodes.close();
     }
 
     private FileHolder joined(int member) throws IOException {

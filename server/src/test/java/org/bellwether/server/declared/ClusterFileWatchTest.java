@@ -13,18 +13,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.bellwether.api.Address;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.http.HttpServer;
 import org.bellwether.http.routes.NodeSecurity;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.transport.Ports;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,21 +53,18 @@ class ClusterFileWatchTest {
     }
 
     private Server start() throws StartException {
-        int port = Ports.row(3);
-        var config = new ServerConfig(dir.resolve("n1"), new Address("127.0.0.1", port),
-                new Address("127.0.0.1", port + 1), false).withStorage(StorageKind.MEMORY)
-                .withFrontEnd(new FrontEnd.Port("test", new Address("127.0.0.1", port + 2), null,
-                        node -> {
-                            host.complete(node);
-                            return new HttpServer(node.store(), node.loop(), "test",
-                                    new NodeSecurity(node.security(), node.tls(), _ -> false,
-                                            () -> 0));
-                        }));
+        var nodes = new LocalServers(dir);
+        var access = new FrontEnd.Port("test", nodes.extra(1), null, node -> {
+            host.complete(node);
+            return new HttpServer(node.store(), node.loop(), "test",
+                    new NodeSecurity(node.security(), node.tls(), _ -> false, () -> 0));
+        });
+        var config = nodes.inMemory(1).withFrontEnd(access);
         long now = System.currentTimeMillis();
         Bootstrap.createSingleNodeCluster(config, "n1", 1, InitialSecurity
                 .create(Certificates.createAuthority(now), "password of the admin", true, now)
                 .settings());
-        return Server.start(config, _ -> {});
+        return LocalServers.startExisting(config);
     }
 
     @Test
@@ -78,10 +73,10 @@ class ClusterFileWatchTest {
         try (var _ = start()) {
             var slow = new WatchingNode("slow");
             var fast = new WatchingNode("fast");
-            while (!Files.exists(dir.resolve("slow/cluster-file.applied"))) {
+            Await.until("the file to be applied", () -> {
                 slow.check();
-                Thread.sleep(10);
-            }
+                return Files.exists(dir.resolve("slow/cluster-file.applied"));
+            });
             var requestsLeft = new AtomicInteger();
             slow.beforeRequest = () -> {
                 if (requestsLeft.decrementAndGet() == 0) fast.check();

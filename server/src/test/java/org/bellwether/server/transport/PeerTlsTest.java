@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.Authority;
@@ -19,6 +18,7 @@ import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.log.Identity;
+import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,12 +69,9 @@ class PeerTlsTest {
     }
 
     private static void awaitSecureLinks(TestNode one, TestNode other) {
-        long deadline = System.nanoTime() + TestNode.HANG.toNanos();
-        while (!one.loop.submit(() -> one.transport.isSecurelyLinked(other.id))
-                .syncUninterruptibly().getNow()) {
-            assertTrue(System.nanoTime() < deadline, () -> one.seen() + " / " + other.seen());
-            LockSupport.parkNanos(5_000_000);
-        }
+        Await.until(() -> one.seen() + " / " + other.seen(), () -> one.loop
+                .submit(() -> one.transport.isSecurelyLinked(other.id)).syncUninterruptibly()
+                .getNow());
     }
 
     private static void assertNeverLinked(TestNode... nodes) {

@@ -10,14 +10,23 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.bellwether.api.Address;
 
-/// Calls a node over plain HTTP/1.1.
+/// Calls a node over HTTP, by default plain HTTP/1.1.
 public final class TestHttp implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .build();
+    private final HttpClient client;
+
+    public TestHttp() {
+        this(UnaryOperator.identity());
+    }
+
+    /// @param setup adds to the client's settings, as `ClientTls.configure` does
+    public TestHttp(UnaryOperator<HttpClient.Builder> setup) {
+        client = setup.apply(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)).build();
+    }
 
     /// Sends one request over a connection of its own.
     public static HttpResponse<String> once(HttpRequest.Builder request)

@@ -1,6 +1,5 @@
 package org.bellwether.tests.backup;
 
-import java.util.regex.Pattern;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,13 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.frontend.tls.InitialSecurity;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.FolderOwner;
 import org.bellwether.tests.harness.BellProcess;
-import org.bellwether.tests.harness.LocalServers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -17,11 +17,10 @@ import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.server.Server;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.testing.Await;
-import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
@@ -76,7 +75,7 @@ public final class Restores {
                 "--storage", storage.label(), "--http", address(port).toString(), "--peer",
                 address(port + 1).toString()), options, List.of(more))
                 .flatMap(List::stream).toArray(String[]::new));
-        try (var _ = Server.start(config, Throwable::printStackTrace);
+        try (var _ = LocalServers.startExisting(config);
                 var client = new Jedis("127.0.0.1", port + 2, Await.TIMEOUT_MILLIS)) {
             Typed.run(Exit.NO, "backups", "--node", address(port).toString());
             check.accept(client);

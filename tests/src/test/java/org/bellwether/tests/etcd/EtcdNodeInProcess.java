@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import org.bellwether.api.Address;
 import org.bellwether.etcd.EtcdPort;
 import org.bellwether.etcd.Gateway;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
 import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
-import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 

@@ -7,19 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
-import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
 import org.bellwether.etcd.EtcdPort;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.simulation.history.Verdict;
 import org.bellwether.testing.Await;
-import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,45 +33,28 @@ class OptimisticTransactionsTest {
     private static final int CLIENTS = 6;
     private static final int TRANSACTIONS = 8;
 
-    private final int ports = Ports.row(Port.values().length * NODES);
-    private final List<Server> servers = new ArrayList<>();
+    private LocalServers nodes;
     private final List<OptimisticClient> clients = new ArrayList<>();
-
-    private enum Port {
-        HTTP, PEER, RESP, ETCD
-    }
-
-    @SuppressWarnings("EnumOrdinal")
-    private Address address(Port port, int node) {
-        return new Address("127.0.0.1", ports + port.ordinal() * NODES + node % NODES);
-    }
 
     @BeforeEach
     void start(@TempDir Path dir) throws StartException {
-        var founders = IntStream.range(0, NODES)
-                .mapToObj(node -> new Founder(dir.resolve("n" + node), "n" + node,
-                        address(Port.HTTP, node), address(Port.PEER, node)))
-                .toList();
-        Bootstrap.createCluster(founders);
-        for (int node = 0; node < NODES; node++) {
-            servers.add(Server.start(new ServerConfig(founders.get(node).dir(), null, null, false)
-                    .withResp(address(Port.RESP, node), null, Consistency.LINEARIZABLE, null)
-                    .withFrontEnd(EtcdPort.at(address(Port.ETCD, node), null, List.of())),
-                    _ -> {}));
-        }
+        nodes = new LocalServers(dir);
+        var servers = nodes.startCluster(NODES, number -> nodes.config(number)
+                .withFrontEnd(EtcdPort.at(nodes.extra(number), null, List.of())));
         Await.until("the newest rules", () -> servers.stream().allMatch(each -> each
                 .client(Runnable::run).cluster().join().rules().version() == RulesVersion.NEWEST));
         var seeds = new Random(SEED);
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(new OptimisticClient(i, seeds.nextLong(), address(Port.RESP, i),
-                    address(Port.ETCD, i), address(Port.HTTP, i)));
+            int node = i % NODES + 1;
+            clients.add(new OptimisticClient(i, seeds.nextLong(), nodes.resp(node),
+                    nodes.extra(node), nodes.http(node)));
         }
     }
 
     @AfterEach
     void stop() {
         clients.forEach(OptimisticClient::close);
-        servers.forEach(Server::close);
+        nodes.close();
     }
 
     @Test
@@ -100,7 +76,7 @@ class OptimisticTransactionsTest {
     }
 
     private void handOverTo(int node) {
-        var resp = address(Port.RESP, node);
+        var resp = nodes.resp(node % NODES + 1);
         try (var redis = new Jedis(resp.host(), resp.port(), Await.TIMEOUT_MILLIS)) {
             assertEquals("OK", redis.replicaofNoOne());
         }

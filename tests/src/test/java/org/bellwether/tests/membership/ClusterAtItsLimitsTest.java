@@ -26,6 +26,7 @@ import org.bellwether.frontend.security.Rule;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
 import org.bellwether.frontend.tls.InitialSecurity;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
@@ -153,13 +154,12 @@ class ClusterAtItsLimitsTest {
     }
 
     private Server start(String folder) throws StartException {
-        return Server.start(config(folder), _ -> {});
+        return LocalServers.startExisting(config(folder));
     }
 
     private ServerConfig config(String folder) {
-        return new ServerConfig(dir.resolve(folder), http(1), peer(1), false)
-                .withStorage(StorageKind.MEMORY)
-                .withResp(resp(), null, Consistency.LINEARIZABLE, null);
+        return LocalServers.config(dir.resolve(folder), http(1), peer(1), resp())
+                .withStorage(StorageKind.MEMORY);
     }
 
     /// Returns a name of the greatest length, for a node or a user.

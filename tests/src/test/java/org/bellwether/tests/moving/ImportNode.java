@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.StartException;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
-import org.bellwether.tests.harness.LocalServers;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 

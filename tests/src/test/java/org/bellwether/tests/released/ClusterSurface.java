@@ -7,29 +7,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.RespAddresses;
 import org.bellwether.cli.client.Credentials;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.frontend.tls.ClientTls;
-import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.testing.Await;
-import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -41,26 +32,20 @@ final class ClusterSurface implements AutoCloseable {
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
 
     private final Path dir;
-    private final int ports = Ports.row(6);
-    private final List<Server> servers = new ArrayList<>();
+    private final LocalServers nodes;
     private final Jedis redis;
     /// The first one with all metrics. Just after a transfer, those of the lag come and go.
     private String metricsPage = "";
-    private NodeClient http = new NodeClient(List.of(address(0)), TIMEOUT);
+    private NodeClient http;
 
     ClusterSurface(Path dir) throws StartException {
         this.dir = dir;
-        var founders = IntStream.range(0, 2).mapToObj(i -> new Founder(dir.resolve("n" + (i + 1)),
-                "n" + (i + 1), address(i), address(2 + i), new RespAddresses(address(4 + i), null)))
-                .toList();
-        Bootstrap.createCluster(founders);
-        for (int i = 0; i < founders.size(); i++) {
-            servers.add(Server.start(new ServerConfig(founders.get(i).dir(), null, null, false)
-                    .withResp(address(4 + i), null, Consistency.LINEARIZABLE, null), _ -> {}));
-        }
+        nodes = new LocalServers(dir);
+        nodes.startCluster(2, nodes::config);
+        http = new NodeClient(List.of(nodes.http(1)), TIMEOUT);
         ask(Call.of("POST", "/v1/cluster/transfer?to=n1"));
         ask(Call.get("/role/leader"));
-        redis = new Jedis(address(4).host(), address(4).port(), Await.TIMEOUT_MILLIS);
+        redis = new Jedis(nodes.resp(1).host(), nodes.resp(1).port(), Await.TIMEOUT_MILLIS);
         // Some fields appear only after a slow command, an error, a consumer group or a pop.
         redis.configSet("slowlog-log-slower-than", "0");
         redis.sendCommand(Protocol.Command.XGROUP, "CREATE", "stream", "group", "0", "MKSTREAM");
@@ -73,10 +58,6 @@ final class ClusterSurface implements AutoCloseable {
                     "bellwether_peer_lag_bytes gauge", "bellwether_peer_lag_seconds gauge",
                     "bellwether_stored_bytes gauge", "bellwether_staleness_seconds gauge"));
         });
-    }
-
-    private Address address(int offset) {
-        return new Address("127.0.0.1", ports + offset);
     }
 
     String metricsPage() {
@@ -128,7 +109,7 @@ final class ClusterSurface implements AutoCloseable {
 
     private void logIn(String password) {
         var tls = ClientTls.trusting(ask(Call.get("/v1/ca.pem")).text());
-        http = new NodeClient(List.of(address(0)), TIMEOUT,
+        http = new NodeClient(List.of(nodes.http(1)), TIMEOUT,
                 Credentials.ofUser(tls, "admin", password.getBytes(UTF_8)));
     }
 
@@ -139,6 +120,6 @@ final class ClusterSurface implements AutoCloseable {
     @Override
     public void close() {
         redis.close();
-        servers.forEach(Server::close);
+        nodes.close();
     }
 }

@@ -18,21 +18,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 import org.bellwether.api.Address;
-import org.bellwether.api.Consistency;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -128,9 +125,8 @@ class ReleasedDataTest {
     }
 
     private void startAndCheck(OldRelease release, StorageKind storage) throws StartException {
-        var config = new ServerConfig(dir.resolve("n1"), http, peer, false).withStorage(storage)
-                .withResp(resp, null, Consistency.LINEARIZABLE, null);
-        try (var _ = Server.start(config, Assertions::fail);
+        var config = LocalServers.config(dir.resolve("n1"), http, peer, resp).withStorage(storage);
+        try (var _ = LocalServers.startExisting(config);
                 var redis = new Jedis(resp.host(), resp.port(), Await.TIMEOUT_MILLIS)) {
             Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http.toString())
                     .contains("cluster version " + RulesVersion.NEWEST + " is in effect"));

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import org.bellwether.etcd.proto.AuthenticateResponse;
 import org.bellwether.etcd.proto.UserRequest;
 import org.bellwether.etcd.rpc.JsonMessages;
+import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.TestCluster;
 
 /// A client of etcd's JSON gateway that sends each call to any node. For one thread at a time.
@@ -24,14 +24,13 @@ final class RoamingEtcd implements AutoCloseable {
 
     private final SharedCluster cluster;
     private final Random random;
-    private final HttpClient http;
+    private final TestHttp http;
     private String token = "";
 
     private RoamingEtcd(SharedCluster cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
-        this.http = cluster.tls.configure(HttpClient.newBuilder())
-                .version(HttpClient.Version.HTTP_1_1).build();
+        this.http = new TestHttp(cluster.tls::configure);
     }
 
     static RoamingEtcd of(SoakRun run, SharedCluster cluster, String name) {
@@ -86,7 +85,7 @@ final class RoamingEtcd implements AutoCloseable {
                 .POST(HttpRequest.BodyPublishers.ofString(JsonMessages.print(body)));
         if (!token.isEmpty()) request.header("Authorization", token);
         try {
-            return http.send(request.build(), handler);
+            return http.send(request, handler);
         } catch (IOException unanswered) {
             throw new OutageException(unanswered);
         }
@@ -94,6 +93,6 @@ final class RoamingEtcd implements AutoCloseable {
 
     @Override
     public void close() {
-        http.shutdownNow();
+        http.close();
     }
 }

@@ -7,19 +7,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Random;
-import java.util.function.BooleanSupplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.TestCommits;
+import org.bellwether.testing.Await;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 
 /// The child process that uses the special file systems of [MountTest].
 final class MountedChild {
     private static final int BALLAST_BYTES = 12 << 20;
-    private static final long WAIT_NANOS = 60_000_000_000L;
     private static final int REWRITTEN_ROWS = 60;
     private static final int REWRITTEN_ROW_BYTES = 50_000;
 
@@ -78,7 +77,7 @@ final class MountedChild {
             check(storage.durableIndex() <= storage.appliedIndex(), "durable");
             Files.delete(mount.resolve("more"));
             Files.delete(ballast);
-            await(storage::hasRoom);
+            Await.eagerly("room", storage::hasRoom);
             for (int i = 0; i < 100; i++)
                 replay.commitNext(storage);
             check(BatchReplay.flush(storage) == replay.applied(), "flushed again");
@@ -117,13 +116,13 @@ final class MountedChild {
                 random.nextBytes(bytes);
                 var key = Bytes.utf8("key-" + i % REWRITTEN_ROWS);
                 var now = new Revision(i);
-                await(() -> {
+                Await.eagerly("room", () -> {
                     storage.reclaimSpace();
                     return storage.hasRoom() && !storage.isCongested();
                 });
                 TestCommits.commit(storage, List.of(TestCommits.change(key,
                         new Versioned(Bytes.wrap(bytes), now, now, i))), i, now);
-                if (i % REWRITTEN_ROWS == 0) await(() -> isFlushed(storage));
+                if (i % REWRITTEN_ROWS == 0) Await.eagerly("a flush", () -> isFlushed(storage));
             }
         }
     }
@@ -204,13 +203,5 @@ final class MountedChild {
 
     private static void check(boolean holds, String what) {
         if (!holds) throw new AssertionError(what);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + WAIT_NANOS;
-        while (!condition.getAsBoolean()) {
-            check(System.nanoTime() < end, "it must not take for ever");
-            Thread.onSpinWait();
-        }
     }
 }

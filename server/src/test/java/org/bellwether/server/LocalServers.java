@@ -1,4 +1,4 @@
-package org.bellwether.tests.harness;
+package org.bellwether.server;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,11 +6,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.RespAddresses;
-import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
@@ -18,13 +17,14 @@ import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Assertions;
 
 /// Up to four nodes in the process of the test, numbered from 1. They may be of different clusters.
 public final class LocalServers implements AutoCloseable {
     private static final int NODES_MAX = 4;
 
     private final Path dir;
-    private final int ports = Ports.row(3 * NODES_MAX);
+    private final int ports = Ports.row(4 * NODES_MAX);
     private final List<Server> started = new ArrayList<>();
 
     public LocalServers(Path dir) {
@@ -37,21 +37,43 @@ public final class LocalServers implements AutoCloseable {
                 Consistency.LINEARIZABLE, null);
     }
 
+    public ServerConfig config(int number) {
+        return config(folder(number), http(number), peer(number), resp(number));
+    }
+
+    public ServerConfig inMemory(int number) {
+        return config(number).withStorage(StorageKind.MEMORY);
+    }
+
     /// Starts a node that the caller closes. A new directory gets a cluster of one voter.
     public static Server startSingle(ServerConfig config) throws StartException {
         if (!Bootstrap.isNode(config.dir())) Bootstrap.createSingleNodeCluster(config, "n1", 1);
-        return Server.start(config, Throwable::printStackTrace);
+        return startExisting(config);
+    }
+
+    /// Starts a node that the caller closes. Closing fails if the node leaves writes unsaved.
+    public static Server startExisting(ServerConfig config) throws StartException {
+        return Server.start(config, Assertions::fail);
     }
 
     /// Creates a cluster of the first nodes, and starts them with ports for Redis clients.
     public List<Server> startCluster(int nodes) throws StartException {
-        Bootstrap.createCluster(IntStream.rangeClosed(1, nodes)
-                .mapToObj(number -> new Founder(folder(number), "n" + number, http(number),
-                        peer(number), new RespAddresses(resp(number), null)))
-                .toList());
+        return startCluster(nodes, this::inMemory);
+    }
+
+    /// Starts the first nodes, each as configured for its number. New directories get a cluster.
+    public List<Server> startCluster(int nodes, IntFunction<ServerConfig> configOf)
+            throws StartException {
+        var configs = IntStream.rangeClosed(1, nodes).mapToObj(configOf).toList();
+        if (!Bootstrap.isNode(folder(1))) {
+            var founders = new ArrayList<Founder>();
+            for (var config : configs)
+                founders.add(Bootstrap.firstNode(config, "n" + (founders.size() + 1)));
+            Bootstrap.createCluster(founders);
+        }
         var servers = new ArrayList<Server>();
-        for (int number = 1; number <= nodes; number++)
-            servers.add(startWithResp(number));
+        for (var config : configs)
+            servers.add(closeLater(startExisting(config)));
         return servers;
     }
 
@@ -63,12 +85,17 @@ public final class LocalServers implements AutoCloseable {
         return address(0, number);
     }
 
-    private Address peer(int number) {
+    public Address peer(int number) {
         return address(1, number);
     }
 
     public Address resp(int number) {
         return address(2, number);
+    }
+
+    /// Returns an address for a further protocol.
+    public Address extra(int number) {
+        return address(3, number);
     }
 
     private Address address(int kind, int number) {
@@ -90,8 +117,7 @@ public final class LocalServers implements AutoCloseable {
     }
 
     public Server startWithResp(int number) throws StartException {
-        return start(config(folder(number), http(number), peer(number), resp(number)), _ -> {},
-                _ -> null);
+        return closeLater(startExisting(inMemory(number)));
     }
 
     public Server start(Founder node) throws StartException {
@@ -100,12 +126,11 @@ public final class LocalServers implements AutoCloseable {
 
     public Server start(Founder node, Consumer<Throwable> onHalt, FolderCluster.Check check)
             throws StartException {
-        return start(new ServerConfig(node.dir(), node.http(), node.peer(), false), onHalt, check);
+        var config = new ServerConfig(node.dir(), node.http(), node.peer(), false);
+        return closeLater(Server.start(config.withStorage(StorageKind.MEMORY), onHalt, check));
     }
 
-    private Server start(ServerConfig config, Consumer<Throwable> onHalt, FolderCluster.Check check)
-            throws StartException {
-        var server = Server.start(config.withStorage(StorageKind.MEMORY), onHalt, check);
+    private Server closeLater(Server server) {
         started.add(server);
         return server;
     }
