@@ -57,9 +57,9 @@ public final class NodeLog implements AutoCloseable {
     private void append(ILoggingEvent event) {
         var line = LogLine.of(event);
         var text = line.text();
+        boolean isDebug = !line.level().isGreaterOrEqual(Level.INFO);
         // A system property can enable the debug messages of libraries, which contain secrets.
-        if (LogLevels.isOurs(line.logger()) || line.level().isGreaterOrEqual(Level.INFO))
-            RecentLog.ofProcess().add(text);
+        if (LogLevels.isOurs(line.logger()) || !isDebug) RecentLog.ofProcess().add(text, isDebug);
         queue.add(isJson ? line.json() : text);
     }
 

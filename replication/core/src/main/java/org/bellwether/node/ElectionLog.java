@@ -1,6 +1,8 @@
 package org.bellwether.node;
 
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
 import org.bellwether.api.NodeId;
 import org.bellwether.raft.Effects;
 import org.bellwether.raft.Event;
@@ -18,6 +20,9 @@ final class ElectionLog {
     private final NodeId self;
     /// The term in which this node led before the current event, or 0.
     private long ledTerm;
+    /// The nodes whose pre-vote this node has requested since it last knew a leader. It repeats
+    /// the request many times per second, and logs only the first.
+    private final Set<NodeId> askedForPreVote = new HashSet<>();
 
     ElectionLog(NodeId self, Raft raft) {
         this.self = self;
@@ -31,6 +36,7 @@ final class ElectionLog {
                 log.debug("stepping down as the leader: {}", whySteppedDown(event));
             logSent(event, effects);
         }
+        if (raft.leader() != null) askedForPreVote.clear();
         ledTerm = raft.leads() ? raft.term() : 0;
     }
 
@@ -50,6 +56,9 @@ final class ElectionLog {
         sent.addAll(effects.sendWhenSynced());
         for (var envelope : sent) {
             if (envelope.message() instanceof Message.VoteRequest request) {
+                if (request.kind() == Message.VoteKind.PRE_VOTE
+                        && !askedForPreVote.add(envelope.to()))
+                    continue;
                 log.debug("asking {} for a {} in term {}, with log position {}: {}",
                         nameOf(envelope.to()), word(request.kind()),
                         request.term(), request.last(), whyAsking(request.kind()));
