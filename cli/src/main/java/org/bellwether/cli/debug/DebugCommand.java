@@ -82,6 +82,7 @@ public final class DebugCommand implements Runnable {
 
     private static void requireWritable(Path target) {
         if (isStandardOutput(target)) return;
+        if (target.toString().isEmpty()) throw new Failure(Exit.USAGE, "the file name is empty");
         if (Files.exists(target))
             throw new Failure(Exit.USAGE, target + " already exists; nothing was changed");
         var directory = target.toAbsolutePath().resolveSibling("");
@@ -130,8 +131,11 @@ public final class DebugCommand implements Runnable {
             throw new Failure(FailureReason.isWrongName(failed) ? Exit.USAGE : Exit.UNAVAILABLE,
                     "cannot write " + target + ": " + FailureReason.of(failed));
         }
-        long reached = captures.stream().filter(each -> !each.files().isEmpty()).count();
-        System.out.println(target + ": " + reached + " of " + captures.size()
-                + (captures.size() == 1 ? " node" : " nodes") + "; read summary.txt first");
+        var reached = captures.stream().filter(each -> !each.files().isEmpty()).toList();
+        long incomplete = reached.stream().filter(each -> !each.gaps().isEmpty()).count();
+        System.out.println(target + ": " + reached.size() + " of " + captures.size()
+                + (captures.size() == 1 ? " node" : " nodes")
+                + (incomplete == 0 ? "" : ", " + incomplete + " with missing files")
+                + "; read summary.txt first");
     }
 }

@@ -3,6 +3,7 @@ package org.bellwether.cli.debug;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -143,7 +144,12 @@ final class DebugSummary {
         var status = node.read(JsonReport.STATUS);
         var down = ClusterStatus.members(status).stream().filter(row -> !row.up())
                 .map(row -> row.name() + " is down or unreachable");
-        return Stream.concat(down, NodeJson.texts(status, "warnings").stream()).toList();
+        var warnings = new ArrayList<>(down.toList());
+        warnings.addAll(NodeJson.texts(status, "warnings"));
+        if (NodeJson.objects(node.read(JsonReport.QUEUES), "queues").stream()
+                .anyMatch(queue -> Boolean.TRUE.equals(queue.get("at_risk"))))
+            warnings.add("a node failure can lose jobs of the queues with at_risk in queues.json");
+        return warnings;
     }
 
     private static Stream<String> logWarnings(NodeCapture node) {

@@ -27,7 +27,7 @@ public final class LogLevelCommand implements Runnable {
     private @Nullable LogLevel level;
 
     @Option(names = "--all",
-            description = "Ask every node of the cluster. If some fail, the others are still changed, and the exit code is 1.")
+            description = "Ask every node of the cluster. If some are unreachable, the others are still changed, and the exit code is 1.")
     private boolean all;
 
     @Mixin
@@ -40,15 +40,17 @@ public final class LogLevelCommand implements Runnable {
             return;
         }
         var client = nodes.client();
+        int exitCode = Exit.NO;
         var failures = new ArrayList<String>();
         for (var node : ClusterStatus.of(client.ask(Call.get("/v1/cluster"))).members()) {
             try {
                 ask(client.only(Address.parse(node.http())));
             } catch (Failure failed) {
+                if (failed.exitCode() == Exit.USAGE) exitCode = Exit.USAGE;
                 failures.add(node.name() + ": " + failed.getMessage());
             }
         }
-        if (!failures.isEmpty()) throw new Failure(Exit.NO, String.join("; ", failures));
+        if (!failures.isEmpty()) throw new Failure(exitCode, String.join("; ", failures));
     }
 
     private void ask(NodeClient node) {

@@ -51,6 +51,12 @@ class DebugCommandTest {
                 Typed.run(Exit.OK, as("admin", "put http-" + SECRET + " " + SECRET));
                 Typed.run(Exit.USAGE, as("app", "debug " + archive()));
                 assertFalse(Files.exists(archive()));
+                Typed.run(Exit.USAGE, as("app", "log-level info --all"));
+                Await.until("a queue without redelivery", () -> {
+                    redis.lpush("unprotected-" + SECRET, SECRET);
+                    redis.brpop(60, "unprotected-" + SECRET);
+                    return Typed.run(as("admin", "status")).contains("can lose jobs");
+                });
                 var said = Typed.run(Exit.OK, as("admin", "debug --seconds 1 " + archive()));
                 assertFalse(said.contains("warning"), said);
             }
@@ -76,6 +82,7 @@ class DebugCommandTest {
             assertHas(files, "n1/settings.json", "\"redeliver-prefixes\": \"#");
             assertHas(files, "n1/profile.txt", "By thread");
             assertHas(files, "summary.txt", " x EVAL");
+            assertHas(files, "summary.txt", "can lose jobs");
         }
     }
 
