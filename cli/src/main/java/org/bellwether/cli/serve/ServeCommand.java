@@ -246,8 +246,9 @@ public final class ServeCommand implements Runnable {
         // Some garbage collectors report less than the configured size.
         if (bytes >= enough / 16 * 15) return null;
         return ("a heap of %d MB is small: under heavy load or with large values, the node may run"
-                + " out of memory and exit. Give its container 512 MB, or its heap %d MB"
-                + " (JDK_JAVA_OPTIONS=-Xmx%2$dm)").formatted(bytes >> 20, enough >> 20);
+                + " out of memory and exit. Give the node 512 MB (its container's limit, and"
+                + " --memory-limit 512m), or its heap %d MB (JDK_JAVA_OPTIONS=-Xmx%2$dm)")
+                .formatted(bytes >> 20, enough >> 20);
     }
 
     private static String describe(Address bound, Address advertised) {

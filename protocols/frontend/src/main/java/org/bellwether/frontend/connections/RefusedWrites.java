@@ -24,7 +24,8 @@ public final class RefusedWrites {
     public void add(String excess) {
         count++;
         lines.warn("refused a write from {} that exceeds a limit ({} since the start): {}."
-                + " Split the request, or see the limits in docs/guarantees.md", clients, count,
+                + " Split the request, or see in docs/guarantees.md how to raise the limit",
+                clients, count,
                 excess);
     }
 

@@ -123,7 +123,7 @@ public final class EventLoops implements AutoCloseable {
             throw new IllegalStateException(
                     "no " + label(kind) + " event loops here: " + whyNot.getMessage(), whyNot);
         }
-        log.debug("Event loops '{}': {} × {}", name, threads, label(kind));
+        log.debug("Event loops for {}: {} × {}", name, threads, label(kind));
         return new EventLoops(kind, name, threads);
     }
 

@@ -135,7 +135,7 @@ public final class FailureWatch {
         }
         heardNanos.forEach((id, heard) -> {
             if (nowNanos - heard >= SILENCE_NANOS) {
-                log.debug("redelivery: node {} has been silent for {} ms", id,
+                log.debug("redelivery: node {} has been silent for {} ms", nameOf(id),
                         (nowNanos - heard) / 1_000_000);
                 silentNanos.put(id, heard);
             } else {
@@ -156,6 +156,11 @@ public final class FailureWatch {
     void forgetMembers() {
         heardNanos.clear();
         silentNanos.clear();
+    }
+
+    private String nameOf(NodeId id) {
+        var raft = context.raft();
+        return raft == null ? id.toString() : raft.membership().nameOf(id);
     }
 
     private boolean isMember(NodeId id) {
@@ -185,7 +190,7 @@ public final class FailureWatch {
 
     /// A peer has announced that it stops.
     public void stops(NodeId peer) {
-        log.debug("redelivery: node {} is stopping as planned", peer);
+        log.debug("redelivery: node {} is stopping as planned", nameOf(peer));
         stopCalmFromNanos = nowNanos + STOP_AFTERMATH_NANOS;
         gone.add(peer);
         heardNanos.remove(peer);
@@ -201,7 +206,7 @@ public final class FailureWatch {
     public void disconnected(NodeId peer) {
         linked.remove(peer);
         if (gone.add(peer) && isMember(peer)) {
-            log.debug("redelivery: node {} disconnected without announcing a stop", peer);
+            log.debug("redelivery: node {} disconnected without announcing a stop", nameOf(peer));
             noteFailure();
         }
         gone.removeIf(id -> !isMember(id));

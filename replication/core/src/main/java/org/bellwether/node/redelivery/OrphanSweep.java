@@ -103,8 +103,6 @@ final class OrphanSweep {
         var call = parts.machine().version() >= RulesVersion.V8
                 ? PopRelease.REDELIVER_POPS
                 : PopRelease.RETURN_POPS;
-        log.debug("redelivery: returning the jobs of {} pops, starting with pop {}, because {}",
-                pops.size(), pops.getFirst().number(), batch.cause.describe("node " + batch.node));
         runningWrites++;
         parts.writes().accept(call.of(pops), outcome -> {
             runningWrites--;
@@ -114,8 +112,10 @@ final class OrphanSweep {
                 return;
             }
             var jobs = ReturnedJobs.in(applied.result());
-            log.debug("redelivery: returned the jobs of {} pops; {} had already ended", jobs.pops(),
-                    pops.size() - jobs.pops());
+            if (jobs.pops() > 0) {
+                log.debug("redelivery: returned the jobs of {} pops, because {}", jobs.pops(),
+                        batch.cause.describe("node " + batch.node));
+            }
             returned += jobs.pops();
             reports.add(batch.node, batch.cause, jobs);
         });

@@ -73,10 +73,11 @@ final class LeaderAckedWrites {
                 : "entries " + first + " to " + last + " were ";
         if (writes > 0) {
             events.add(Kind.WRITES_LOST, null, first, true, range + how + ": " + writes
-                    + " writes in it that only this node had acknowledged " + fate);
+                    + " writes that this node had acknowledged with ack=leader " + fate);
         } else {
             events.add(Kind.TAIL_REPLACED, null, first, true, range + how
-                    + ": writes in it that only this node may have acknowledged, before its restart, "
+                    + ", which is normal after a leader crashes. Writes that a quorum acknowledged"
+                    + " are safe; any in that range with ack=leader "
                     + fate);
         }
     }
