@@ -131,6 +131,7 @@ public final class SharedEvents {
         if (collected instanceof Collected.OutOfMemory && mayFitLater) {
             isPaused = finished.isEmpty();
         } else {
+            if (collected instanceof Collected.OutOfMemory) memory.account().countRejection();
             batch.collected = collected;
             queued.remove(batch.wanted);
             finished.put(batch.wanted, batch);
