@@ -107,12 +107,16 @@ final class CompactionPace {
             long step = step(fileBytes + free);
             long reserved = Math.min(fileBytes, RESERVED_STEPS * step);
             // Twice as much before it returns to normal, so that it does not change all the time.
-            hasLittleSpace = free < (hasLittleSpace ? 2L : 1L)
-                    * (MEMTABLES * memtableBytes + reserved);
-            long needed = hasLittleSpace ? bytesForMerges(reserved) : 0;
+            long little = (hasLittleSpace ? 2L : 1L) * (MEMTABLES * memtableBytes + reserved);
+            // Merges that are behind can need more. RocksDB's estimate is too high, but is cheap.
+            long behind = Math.min(fileBytes,
+                    db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"));
+            long needed = free < little + behind ? bytesForMerges(reserved) : 0;
+            hasLittleSpace = free < Math.max(little, needed);
             isShortOfSpace = free < 2 * needed;
             boolean lacking = free < needed;
-            if (lacking && !lacksSpace) lackingSinceNanos = checkedNanos;
+            // A slow merge does not make the disk full, because its end reduces the need.
+            if (!lacksSpace || isMergingNewFiles && !isStuck()) lackingSinceNanos = checkedNanos;
             lacksSpace = lacking;
             if (step != stepBytes || hasLittleSpace != mergesAtOnce) setOptions(step);
         } catch (RocksDBException later) {

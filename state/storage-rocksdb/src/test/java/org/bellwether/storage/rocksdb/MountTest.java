@@ -82,6 +82,12 @@ class MountTest {
     }
 
     @Test
+    void mergesThatFallBehindStillFindSpace() throws IOException {
+        var output = run("size=64m", "late-merges");
+        assertTrue(output.contains("good\n"), output);
+    }
+
+    @Test
     void temporaryFolderMayForbidExecution() throws IOException {
         var noexec = run("size=64m,noexec", "open");
         assertTrue(noexec.contains("good\n"),

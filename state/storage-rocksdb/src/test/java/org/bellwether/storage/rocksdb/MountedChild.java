@@ -14,6 +14,8 @@ import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.TestCommits;
 import org.bellwether.testing.Await;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.Env;
+import org.rocksdb.Priority;
 import org.rocksdb.RocksDBException;
 
 /// The child process that uses the special file systems of [MountTest].
@@ -35,6 +37,7 @@ final class MountedChild {
                 case "drain" -> drain(mount, 1, false);
                 case "drain-scattered" -> drain(mount, 7_919, false);
                 case "drain-after-failed-merge" -> drain(mount, 7_919, true);
+                case "late-merges" -> fillWhileMergesWait(mount);
                 case "open" -> RocksStorage.open(mount.resolve("tables"), KilledWriter.small())
                         .close();
                 default -> throw new IllegalArgumentException(arguments[0]);
@@ -144,6 +147,20 @@ final class MountedChild {
                 jobs.delete(i * stride % count);
             jobs.await("room", storage::hasRoom);
             jobs.awaitFilesOf(count / 10);
+        }
+    }
+
+    /// The thread of the merges gets no time until the storage takes no more jobs.
+    private static void fillWhileMergesWait(Path mount) throws Exception {
+        try (var storage = RocksStorage.open(mount.resolve("tables"), StoredJobs.CONFIG)) {
+            Files.write(mount.resolve("ballast"),
+                    new byte[(int) mount.toFile().getUsableSpace() - (32 << 20)]);
+            var jobs = new StoredJobs(storage);
+            Env.getDefault().setBackgroundThreads(0, Priority.LOW);
+            for (int i = 0; storage.hasRoom(); i++)
+                jobs.add(i);
+            Env.getDefault().setBackgroundThreads(1, Priority.LOW);
+            jobs.await("room", storage::hasRoom);
         }
     }
 
