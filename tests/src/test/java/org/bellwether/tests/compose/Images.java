@@ -59,7 +59,8 @@ final class Images {
         var base = BashRunner.HOST.run("tests/src/test/containers/base-image");
         try (var podman = Podman.start(work.resolve("builder"), "--online");
                 var git = BellProcess.startAs(List.of("git"), "daemon", "--verbose", "--export-all",
-                        "--listen=127.0.0.1", "--port=" + port, "--base-path=" + work)) {
+                        "--reuseaddr", "--listen=127.0.0.1", "--port=" + port,
+                        "--base-path=" + work)) {
             Await.until(git::text, () -> git.text().contains("Ready"));
             podman.shellIn(work).run("""
                     docker import '%1$s' localhost/base
