@@ -17,6 +17,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.node.Node;
+import org.bellwether.node.requests.SentForward;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.cluster.SimulatedNode;
@@ -103,7 +104,7 @@ public final class FailoverClients {
                 world.note(host.index(), "answers " + key, outcome, unanswered);
                 boolean isExcused = host.nanoTime() - sentNanos >= TIMEOUT.toNanos()
                         || host.tableReplacements() != replacements || node.isClosed();
-                if (isOfFailover(outcome) && !isExcused)
+                if (isOfFailover(world, outcome) && !isExcused)
                     violated("noticed a failover: " + outcome);
                 if (outcome instanceof Outcome.Applied && node.raft().term() > term)
                     world.counts().count(FaultCounts.Kind.ANSWERED_ACROSS_TERMS);
@@ -117,7 +118,11 @@ public final class FailoverClients {
         }
     }
 
-    static boolean isOfFailover(Outcome outcome) {
+    static boolean isOfFailover(World world, Outcome outcome) {
+        // A full log has no space for the receipts of refused writes.
+        if (outcome.equals(SentForward.OVERTAKEN)
+                && world.counts().get(FaultCounts.Kind.REFUSED_FOR_SPACE) > 0)
+            return false;
         return outcome instanceof Outcome.Unknown || outcome instanceof Outcome.NotLeader
                 || outcome instanceof Outcome.Overloaded busy
                         && busy.cause() == Outcome.Busy.NO_LEADER;

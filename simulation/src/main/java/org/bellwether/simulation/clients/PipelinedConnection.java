@@ -378,7 +378,7 @@ final class PipelinedConnection implements RequestOrder.Host {
         @Override
         public void accept(Outcome arrived) {
             if (outcome != null) violated(request.step() + " was answered twice");
-            if (FailoverClients.isOfFailover(arrived) && !order.isHalted()
+            if (FailoverClients.isOfFailover(world, arrived) && !order.isHalted()
                     && !isExcused.getAsBoolean())
                 violated(request.step() + " noticed a failover: " + arrived);
             outcome = arrived;

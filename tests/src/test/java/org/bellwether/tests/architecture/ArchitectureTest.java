@@ -454,8 +454,9 @@ class ArchitectureTest {
                     .outside(JDK),
             module("simulation.clients")
                     .uses("api", "fields", "jobs", "machine", "machine.call", "machine.keyspace",
-                            "machine.rows", "node", "node.redelivery", "raft", "redis", "request",
-                            "simulation.cluster", "simulation.collections", "simulation.history",
+                            "machine.rows", "node", "node.redelivery", "node.requests", "raft",
+                            "redis", "request", "simulation.cluster", "simulation.collections",
+                            "simulation.history",
                             "simulation.invariants", "simulation.world")
                     .outside(JDK),
             module("simulation")

@@ -11,7 +11,8 @@ import org.bellwether.transport.PeerMessage;
 
 /// A message with writes that this node has forwarded to a leader.
 public final class SentForward extends SentRequest {
-    private static final Outcome OVERTAKEN = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
+    /// For a write that has changed nothing, but cannot run again because later ones have run.
+    public static final Outcome OVERTAKEN = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
             "the reply was lost with the leader");
 
     /// In the order of the message.
