@@ -67,7 +67,7 @@ final class CompactionPace {
         return !hasLittleSpace && bytes <= stepBytes / FILES_PER_STEP;
     }
 
-    /// Whether the disk has room for only a few more memtables.
+    /// Whether the disk has room for only a few more memtables, or hardly for the merges that wait.
     boolean hasLittleSpace() {
         return hasLittleSpace;
     }
@@ -82,9 +82,15 @@ final class CompactionPace {
         return lacksSpace;
     }
 
-    /// Whether space is lacking for so long that the disk counts as full.
+    /// Whether space is lacking for so long that the disk counts as full. The time in which
+    /// merges catch up does not count.
     boolean isStuck() {
         return lacksSpace && System.nanoTime() - lackingSinceNanos > GRACE_NANOS;
+    }
+
+    /// Whether a running merge may yet end a lack of space.
+    boolean isCatchingUp() {
+        return isMergingNewFiles && !isStuck();
     }
 
     /// Whether all writes must wait for a merge. Deletes write rows too, and could otherwise use up the rest.
@@ -107,16 +113,17 @@ final class CompactionPace {
             long step = step(fileBytes + free);
             long reserved = Math.min(fileBytes, RESERVED_STEPS * step);
             // Twice as much before it returns to normal, so that it does not change all the time.
-            long little = (hasLittleSpace ? 2L : 1L) * (MEMTABLES * memtableBytes + reserved);
+            long factor = hasLittleSpace ? 2 : 1;
+            long little = MEMTABLES * memtableBytes + reserved;
             // Merges that are behind can need more. RocksDB's estimate is too high, but is cheap.
             long behind = Math.min(fileBytes,
                     db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"));
-            long needed = free < little + behind ? bytesForMerges(reserved) : 0;
-            hasLittleSpace = free < Math.max(little, needed);
+            long needed = free < factor * (little + behind) ? bytesForMerges(reserved) : 0;
+            hasLittleSpace = free < factor * Math.max(little, needed);
             isShortOfSpace = free < 2 * needed;
             boolean lacking = free < needed;
             // A slow merge does not make the disk full, because its end reduces the need.
-            if (!lacksSpace || isMergingNewFiles && !isStuck()) lackingSinceNanos = checkedNanos;
+            if (!lacksSpace || isCatchingUp()) lackingSinceNanos = checkedNanos;
             lacksSpace = lacking;
             if (step != stepBytes || hasLittleSpace != mergesAtOnce) setOptions(step);
         } catch (RocksDBException later) {

@@ -122,7 +122,7 @@ final class SpaceReclaimer {
         boolean isUrgent = pace.lacksSpace();
         if (latest != null && !latest.allowsNext(now, isUrgent)) return;
         boolean retries = latest != null && latest.hasFailed;
-        boolean needsSpace = isUrgent && mayHaveOldRows;
+        boolean needsSpace = isUrgent && mayHaveOldRows && !pace.isCatchingUp();
         if (!needsSpace && !retries && now - postponedNanos < DELAY_NANOS) return;
         boolean merges = needsSpace || retries
                 || shrunkSinceMerge >= pace.fileBytes() / FILES_SHARE;
