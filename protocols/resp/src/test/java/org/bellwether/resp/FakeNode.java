@@ -177,7 +177,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     long memoryRejections() throws Exception {
-        return loop.submit(() -> server.state().memory().account().rejections()).get();
+        return loop.submit(() -> server.state().memory().rejections()).get();
     }
 
     /// Whether the node reads from the client with this port.

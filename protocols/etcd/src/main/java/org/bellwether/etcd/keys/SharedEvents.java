@@ -131,7 +131,7 @@ public final class SharedEvents {
         if (collected instanceof Collected.OutOfMemory && mayFitLater) {
             isPaused = finished.isEmpty();
         } else {
-            if (collected instanceof Collected.OutOfMemory) memory.account().countRejection();
+            if (collected instanceof Collected.OutOfMemory) memory.countRejection();
             batch.collected = collected;
             queued.remove(batch.wanted);
             finished.put(batch.wanted, batch);

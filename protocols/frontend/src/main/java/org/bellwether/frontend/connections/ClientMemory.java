@@ -111,9 +111,14 @@ public final class ClientMemory {
         return bytesMax;
     }
 
-    /// Returns the node's account, in which a port counts the requests that do not fit.
-    public MemoryAccount account() {
-        return all.pool.account();
+    /// Returns how many requests the node has rejected for lack of memory.
+    public long rejections() {
+        return all.pool.account().rejections();
+    }
+
+    /// Counts a request that a port has rejected because it does not fit.
+    public void countRejection() {
+        all.pool.account().countRejection();
     }
 
     MemoryPool pool() {
@@ -167,7 +172,7 @@ public final class ClientMemory {
     /// Like [#hasRoom], for a caller that otherwise rejects its request. Counts that rejection.
     public boolean admit(long more) {
         if (hasRoom(more)) return true;
-        account().countRejection();
+        countRejection();
         return false;
     }
 

@@ -109,10 +109,10 @@ class ClientMemoryTest {
     void rejectionsOfAllPortsAreCountedTogether() {
         assertTrue(http.memory.admit(100));
         assertFalse(http.memory.hasRoom(101));
-        assertEquals(0, shared.account().rejections());
+        assertEquals(0, shared.rejections());
         assertFalse(http.memory.admit(101));
         assertFalse(redis.memory.admit(101));
-        assertEquals(2, shared.account().rejections());
+        assertEquals(2, shared.rejections());
     }
 
     @Test

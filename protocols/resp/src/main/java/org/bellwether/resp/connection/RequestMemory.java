@@ -172,7 +172,7 @@ final class RequestMemory {
     void countIfRejected(Outcome outcome) {
         if (connection.isOpen() && outcome instanceof Outcome.Overloaded
                 && outcome.equals(outOfMemory()))
-            server.memory().account().countRejection();
+            server.memory().countRejection();
     }
 
     private static long bytesOf(Outcome outcome) {
