@@ -7,7 +7,7 @@
 #
 # To declare users, settings and backups, see docs/unattended-start.md.
 x-container: &container
-  image: localhost/bellwether:0.4.0
+  image: localhost/bellwether:0.5.0
   # A node that has halted or was removed must stay stopped, and Compose cannot tell that from a crash.
   restart: "no"
   stop_grace_period: 30s
