@@ -100,7 +100,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- All network connections. 4.2.19 and later lack the jars with native code. -->
+      <!-- All network connections. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -8,7 +8,8 @@ import java.util.UUID;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.jspecify.annotations.Nullable;
 
-/// A change to the stored data or to the cluster. Every node applies all commands in the same order.
+/// A change to the stored data or to the cluster. The leader executes commands in one order, and
+/// replicates their changes, which every node applies in that order.
 public sealed interface Command extends StoreRequest
         permits Command.Plain, Command.Transaction, Command.Program, Command.Change, Upload,
         ScriptEdit, SettingsEdit, NoteEdit, Txn, LeaseEdit, Once, KeepHistory, Adopt, Sequence {
@@ -523,8 +524,8 @@ public sealed interface Command extends StoreRequest
     }
 
     /// A script, which chooses its commands from what it reads. The leader runs it with its
-    /// [ProgramRunner], and appends the commands that changed something as one [Transaction]. The
-    /// response is [Result.Output].
+    /// [ProgramRunner], and replicates its changes as one atomic write, so replicas do not run the
+    /// script. The response is [Result.Output].
     record Program(Bytes code) implements Command {
         public Program {
             Objects.requireNonNull(code, "code");
