@@ -78,7 +78,7 @@ public final class BenchRun {
         switch (part) {
             case REDIS -> new RedisComparison(options, launcher).measure(page);
             case SWEEP -> CommandSweep.measure(options, launcher, page);
-            case JOBS -> JobLibraryComparison.measure(options, launcher, page);
+            case JOBS -> ApplicationComparison.measure(options, launcher, page);
             case STEADY -> new SteadyBench(options.steady()).measure(options, launcher, page);
             case POSTGRES -> PostgresComparison.measure(options, launcher, page);
             case WARMUP -> WarmUpBench.measure(options, launcher, page);
