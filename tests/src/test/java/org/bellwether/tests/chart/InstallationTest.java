@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The ways to get a cluster, each in a namespace of its own.
 @Tag("long")
@@ -143,41 +145,47 @@ class InstallationTest {
         }
     }
 
-    @Test
-    void fromTheReleasedChart_back_andForwardAgain() throws IOException {
-        kubernetes.importReleasedImage("a32d54d2", "localhost/bellwether:0.3.0");
-        try (var release = new HelmRelease(kubernetes, "released-chart")) {
+    /// @param newSetting needs a newer cluster version than that of the release
+    @ParameterizedTest
+    @CsvSource({"0.3.0, a32d54d2, redeliver-all", "0.4.0, 41e19766, redeliver-auto"})
+    void fromTheReleasedChart_back_andForwardAgain(String old, String commit, String newSetting)
+            throws IOException {
+        kubernetes.importReleasedImage(commit, "localhost/bellwether:" + old);
+        try (var release = new HelmRelease(kubernetes, "chart-" + commit)) {
             var shell = release.shell;
-            shell.run("git archive --prefix 0.3.0/ a32d54d2:packaging | tar -x -C $K");
-            shell.run("helm install bellwether $K/0.3.0/chart" + VALUES + WAIT);
+            shell.run(
+                    "git archive --prefix %s/ %s:packaging | tar -x -C $K".formatted(old, commit));
+            shell.run("helm install bellwether $K/" + old + "/chart" + VALUES + WAIT);
             release.awaitVoters(3);
             var cluster = release.clusterId();
             var upgrade = "helm upgrade bellwether packaging/chart" + VALUES;
             try (var traffic = new JobTraffic(kubernetes, release,
                     "kubectl exec bellwether-0 -- bell ca show --timeout 60s")) {
-                traffic.survives("upgrade", () -> roll(release, upgrade, 0));
-                traffic.survives("rollback", () -> roll(release, "helm rollback bellwether", 3));
-                traffic.survives("second upgrade", () -> roll(release, upgrade, 0));
+                traffic.survives("upgrade", () -> roll(release, upgrade, old, 0));
+                traffic.survives("rollback",
+                        () -> roll(release, "helm rollback bellwether", old, 3));
+                traffic.survives("second upgrade", () -> roll(release, upgrade, old, 0));
                 assertContains("bell upgrade", shell.refusal(
-                        "kubectl exec bellwether-0 -- bell config redeliver-all yes --timeout 60s"));
+                        "kubectl exec bellwether-0 -- bell config " + newSetting
+                                + " yes --timeout 60s"));
                 traffic.survives("finalizing", () -> {
                     release.bell("upgrade");
-                    release.bell("config redeliver-all yes");
+                    release.bell("config " + newSetting + " yes");
                 });
             }
             assertEquals(cluster, release.clusterId());
         }
     }
 
-    /// @param oldPods how many pods must run release 0.3.0 after the command
-    private static void roll(HelmRelease release, String command, int oldPods) {
+    /// @param oldPods how many pods must run the old release after the command
+    private static void roll(HelmRelease release, String command, String old, int oldPods) {
         release.shell.run(command + WAIT);
         release.awaitRollout();
         release.awaitVoters(3);
         var versions = release.shell
                 .run("for pod in 0 1 2; do kubectl exec bellwether-$pod -- bell version; done");
         assertEquals(oldPods,
-                versions.lines().filter(line -> line.startsWith("Bellwether 0.3.0 ")).count(),
+                versions.lines().filter(line -> line.startsWith("Bellwether " + old + " ")).count(),
                 versions);
     }
 
