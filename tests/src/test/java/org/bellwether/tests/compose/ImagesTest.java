@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.bellwether.tests.manual.ManualPage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,17 @@ class ImagesTest extends ComposeFixture {
             assertEquals(hasProfile, names.contains("profile.jfr"), names);
         }
         assertContains("waiting", shell.run(bell + "get job"));
+    }
+
+    /// The first command is the build, which has made the image.
+    @Test
+    void readmesExampleLosesNoJob() throws IOException {
+        var typed = ManualPage.block(Path.of("../README.md"), "sh", "docker run").lines().toList();
+
+        shell.run(typed.get(1) + " >dev.log 2>&1 &");
+        shell.await("cat dev.log", said -> said.contains("\nready"));
+
+        assertContains("lost           0", shell.run(typed.get(2)));
     }
 
     @Test
