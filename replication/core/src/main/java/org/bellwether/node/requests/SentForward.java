@@ -2,6 +2,7 @@ package org.bellwether.node.requests;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
@@ -79,12 +80,10 @@ public final class SentForward extends SentRequest {
         }
     }
 
-    /// Returns the indexes of the writes whose patient callers are cancelled.
-    List<Integer> cancelled() {
+    List<Integer> indexesOf(Predicate<PendingWrite> which) {
         var indexes = new ArrayList<Integer>(0);
         for (int i = 0; i < callers.size(); i++) {
-            var write = callers.get(i);
-            if (write.isPatient() && write.isCancelled(false)) indexes.add(i);
+            if (which.test(callers.get(i))) indexes.add(i);
         }
         return indexes;
     }

@@ -10,11 +10,13 @@ import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.machine.Machine;
@@ -97,8 +99,19 @@ public final class SentRequests {
     /// gone. Its reply still decides their outcomes. The request is repeated, because it can
     /// overtake its forward.
     public void withdrawCancelled(BiConsumer<NodeId, PeerMessage> send) {
+        withdraw(write -> write.isPatient() && write.isCancelled(false), send);
+    }
+
+    /// Asks the leader to drop the writes of pipelines that are about to time out. Their clients
+    /// continue with new pipelines, which the leader could otherwise let overtake them.
+    public void withdrawOverdue(TimeoutCheck now, BiConsumer<NodeId, PeerMessage> send) {
+        withdraw(write -> write.isOverdue(now) && write.pipelineId() != PatientCaller.NO_PIPELINE,
+                send);
+    }
+
+    private void withdraw(Predicate<PendingWrite> which, BiConsumer<NodeId, PeerMessage> send) {
         for (var forward : List.copyOf(forwards.values())) {
-            var indexes = forward.cancelled();
+            var indexes = forward.indexesOf(which);
             if (!indexes.isEmpty())
                 send.accept(forward.leader.node(), new PeerMessage.Withdrawal(forward.id, indexes));
         }

@@ -407,6 +407,7 @@ public final class Writes {
         role.execution().expire(now);
         stages.appended.expire(now);
         stages.unchanged.expire(now);
+        if (machine.version() >= RulesVersion.V8) sent.withdrawOverdue(now, context::send);
         sent.expireForwards(now);
     }
 

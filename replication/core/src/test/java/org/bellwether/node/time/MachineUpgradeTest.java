@@ -9,15 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.node.EndlessScript;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.ScriptExecutionTest;
@@ -197,32 +195,15 @@ public class MachineUpgradeTest {
         try (var cluster = new LocalCluster(folder, 3)) {
             announceNextVersion(cluster);
             var leader = cluster.leader();
-            var isRunning = new CompletableFuture<Void>();
-            var mayEnd = new CompletableFuture<Void>();
-            leader.node.runScripts((code, draft) -> {
-                // These steps move the script off the loop.
-                draft.addSteps(Limits.PROGRAM_STEPS_MAX);
-                isRunning.complete(null);
-                while (!mayEnd.isDone()) {
-                    draft.addSteps(1);
-                    LockSupport.parkNanos(1_000_000);
-                }
-                return code;
-            });
-            var slow = ScriptExecutionTest.send(leader, "slow");
             var stopped = cluster.replica();
-            try {
-                isRunning.join();
+            try (var _ = new EndlessScript(leader)) {
                 assertInstanceOf(Outcome.Unknown.class,
                         leader.store.write(new Command.Upgrade(), Duration.ofMillis(500)).join());
                 stopped.stop();
                 Await.eagerly("the leader to miss the node",
                         () -> leader.store.write(new Command.Upgrade(), Duration.ofMillis(100))
                                 .join() instanceof Outcome.Refused);
-            } finally {
-                mayEnd.complete(null);
             }
-            slow.join();
 
             awaitMarkers(cluster);
             assertEquals(RulesVersion.NEWEST, leader.metadata().version());

@@ -1,0 +1,35 @@
+package org.bellwether.node;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+
+/// A script that keeps all other writes waiting on a leader, until it is closed.
+public final class EndlessScript implements AutoCloseable {
+    private final CompletableFuture<Outcome> outcome;
+    private volatile boolean isClosed;
+
+    /// Returns once the script runs.
+    public EndlessScript(LocalCluster.RunningNode leader) {
+        var started = new CompletableFuture<Void>();
+        leader.node.runScripts((code, draft) -> {
+            // These steps move the script off the loop.
+            draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+            started.complete(null);
+            while (!isClosed) {
+                draft.addSteps(1);
+                LockSupport.parkNanos(1_000_000);
+            }
+            return code;
+        });
+        outcome = ScriptExecutionTest.send(leader, "endless");
+        started.join();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        outcome.join();
+    }
+}
