@@ -106,6 +106,8 @@ class AlertRulesTest {
                 fires("WritesFail", WRITES.formatted("unavailable"), RISING, WRITES.formatted("ok"),
                         RISING),
                 fires("MemoryExhausted", "bellwether_memory_rejections_total", RISING),
+                fires("ClientsWait", "bellwether_redis_waiting_clients", "1"),
+                fires("", "bellwether_redis_waiting_clients", "50+0x2 0+0x27"),
                 fires("ImportBlocksWrites", "bellwether_importing", "1",
                         WRITES.formatted("refused"), RISING),
                 fires("ClusterFileOutOfSync", "bellwether_cluster_file_out_of_sync", "1"),
