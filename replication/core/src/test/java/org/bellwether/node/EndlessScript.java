@@ -24,7 +24,7 @@ public final class EndlessScript implements AutoCloseable {
             return code;
         });
         outcome = ScriptExecutionTest.send(leader, "endless");
-        started.join();
+        CompletableFuture.anyOf(started, outcome).join();
     }
 
     @Override

@@ -296,7 +296,9 @@ public class RequestOrder {
             wasUnchanged = first.outcome instanceof Outcome.Applied(Result.Performed steps, var _)
                     && !steps.hasChanged();
             if (done == first.requests.size() && !wasUnchanged) continue;
-            // The leader skips the later sequences, so their outcomes do not matter.
+            // The leader skips the later sequences, so their outcomes do not matter. But if it
+            // drops one of them, it also drops all further writes with the same ID.
+            if (!sent.isEmpty()) pipelineId = PatientCaller.NO_PIPELINE;
             while (!sent.isEmpty())
                 putBack(sent.removeLast().requests);
             putBack(first.requests.subList(done, first.requests.size()));
@@ -326,8 +328,8 @@ public class RequestOrder {
 
     private int fail(SentSequence sequence, Outcome outcome) {
         int done = sequence.fail(outcome, !host.hasLeft());
-        if (done < sequence.requests.size() && failure == null) {
-            returned = 1;
+        if (failure == null) {
+            if (done < sequence.requests.size()) returned = 1;
             // The leader may drop all further writes with the old ID.
             pipelineId = PatientCaller.NO_PIPELINE;
         }
