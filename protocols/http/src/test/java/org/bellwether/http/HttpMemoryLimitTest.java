@@ -68,7 +68,8 @@ class HttpMemoryLimitTest {
             assertEquals(200, other.get("/livez").read().status());
         Await.eagerly("responses that no client reads", () -> server.heldBytes() > 2 * MIB);
         long held = server.heldBytes();
-        assertTrue(held <= HELD_MAX, held + " bytes");
+        // Headers and refusals are sent even if the memory is full.
+        assertTrue(held <= HELD_MAX + greedy.size() * 4096L, held + " bytes");
         long direct = PlatformDependent.usedDirectMemory() - before;
         assertTrue(direct <= 2 * HELD_MAX, direct + " bytes outside of the heap");
         int served = 0;
