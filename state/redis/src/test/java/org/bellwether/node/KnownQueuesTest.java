@@ -195,6 +195,8 @@ class KnownQueuesTest {
     @Test
     void aQueueWithoutWorkersIsShownAfterAFlushASwapAndAHandover() throws Exception {
         start(RulesVersion.NEWEST);
+        // If the first survey ran during the pop of the reply, that list would get a note too.
+        awaitQueues();
         run("RPUSH jobs a b", "LPOP jobs", "RPUSH reply a", "LPOP reply");
         awaitQueues("jobs list 1 0 1 NONE", "reply list 0 0 1 NONE");
         Await.eagerly("the note", () -> storedNotes() == 1);
