@@ -112,8 +112,12 @@ class ConnectTest {
             if (secure)
                 Await.until("ca.pem",
                         () -> Files.exists(cluster.folder(1).resolve(AccessFiles.AUTHORITIES)));
-            printed = Typed.run(Exit.OK, "connect", "--node", cluster.http(1).toString(),
-                    "--timeout", "60s");
+            Await.until("every node to announce its etcd port", () -> {
+                printed = Typed.run(Exit.OK, "connect", "--node", cluster.http(1).toString(),
+                        "--timeout", "60s");
+                return !secure || cluster.nodes().stream()
+                        .allMatch(node -> printed.contains(cluster.etcd(node).toString()));
+            });
             assertEquals("PONG", shell("redis-cli --no-auth-warning " + (secure
                     ? "--cacert " + cluster.folder(1).resolve(AccessFiles.AUTHORITIES)
                     : "") + " -u " + section("URL") + " ping"));
