@@ -57,6 +57,17 @@ class MemoryLimitTest {
         assertTrue(String.valueOf(refused.getMessage()).contains(expected), refused::getMessage);
     }
 
+    /// The allocator's gaps can double the block cache. A quarter is for batches and compactions.
+    @ParameterizedTest
+    @ValueSource(longs = {512, 560, 640, 1024})
+    void smallNodeHasRoomForTheGapsInItsBlockCache(long megabytes) {
+        var budget = MemoryLimit.of(megabytes * MIB, StorageKind.ROCKSDB, megabytes * MIB / 2, GIB);
+
+        long peak = budget.memtableBytes() + 2 * budget.blockCacheBytes();
+
+        assertTrue(peak <= budget.tablesBytes() / 4 * 3, budget.shares()::toString);
+    }
+
     /// Such a key with 128 bytes takes 176 bytes, and up to 22 in the index.
     @Test
     void fourGigabytesCacheTenMillionKeys() {

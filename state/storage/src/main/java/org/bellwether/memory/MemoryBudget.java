@@ -20,6 +20,8 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
     public static final long SMALL_WORK_BYTES = 8 * MIB;
     /// The places in the row cache cannot address more.
     public static final long ROW_CACHE_BYTES_MAX = 16 * 1024 * MIB;
+    /// Holds the indexes and filters of three million keys.
+    private static final long BLOCK_CACHE_BYTES_MIN = 12 * MIB;
     /// Classes, compiled code, threads, and buffers for the network.
     private static final long JVM_BYTES = 160 * MIB;
     /// The objects of an idle node, and small work.
@@ -142,7 +144,7 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes, bo
     /// caches files there.
     public long blockCacheBytes() {
         long left = tablesBytes - memtableBytes() - Math.min(128 * MIB, tablesBytes / 4);
-        return Math.max(left / 2, Math.min(left, 32 * MIB));
+        return Math.max(left / 2, Math.min(left, BLOCK_CACHE_BYTES_MIN));
     }
 
     /// Returns the limits in bytes, by their names in status reports. The row cache is a part of the heap.

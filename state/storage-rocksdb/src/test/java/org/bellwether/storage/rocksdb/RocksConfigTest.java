@@ -15,7 +15,7 @@ class RocksConfigTest {
     @ValueSource(longs = {8, 100, 160, 1_000, 100_000})
     void nativeMemoryHasRoomForTheGapsOfItsCache(long mib) {
         var config = RocksConfig.of(MemoryBudget.embedded(mib * MIB));
-        long gaps = Math.max(0, config.cacheBytes() - 32 * MIB);
+        long gaps = Math.max(0, config.cacheBytes() - 12 * MIB);
         assertTrue(gaps + config.cacheBytes()
                 + config.memtableBytes() * (config.memtablesMax() + 1) < mib * MIB);
         assertTrue(config.cacheBytes() >= mib * MIB / 6, config.toString());
