@@ -83,11 +83,19 @@ final class DatabaseHealth {
             long errors = db.getLongProperty("rocksdb.background-errors");
             if (errors != errorsSeen) hasBackgroundError = true;
             errorsSeen = errors;
-            behind = db.getLongProperty("rocksdb.num-immutable-mem-table") >= config.memtablesMax()
-                    || config.compacts() && isCompactionBehind();
+            behind = isFlushBehind() || config.compacts() && isCompactionBehind();
         } catch (RocksDBException failed) {
             throw failed("cannot check the state of the storage engine", failed);
         }
+    }
+
+    /// A memtable ends with a whole batch, so it can be several times its size. Only a write
+    /// starts the flush of the active one, which therefore must not stop writes by itself.
+    private boolean isFlushBehind() throws RocksDBException {
+        long waiting = db.getLongProperty("rocksdb.num-immutable-mem-table");
+        long bytesMax = config.memtableBytes() * (config.memtablesMax() + 1);
+        return waiting >= config.memtablesMax()
+                || waiting > 0 && db.getLongProperty("rocksdb.cur-size-all-mem-tables") >= bytesMax;
     }
 
     private boolean isCompactionBehind() throws RocksDBException {

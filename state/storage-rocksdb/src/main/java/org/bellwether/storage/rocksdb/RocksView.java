@@ -116,7 +116,8 @@ final class RocksView implements View {
             for (var generation : state.backlog)
                 if (generation.determines(key)) return generation.get(key);
             var row = database.db().get(reading, Rows.key(key));
-            return row == null ? null : LargeRows.read(database.db(), reading, () -> key, row);
+            if (row == null) return null;
+            return LargeRows.read(database.db(), reading.setFillCache(false), () -> key, row);
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read the stored data", failed);
         } finally {

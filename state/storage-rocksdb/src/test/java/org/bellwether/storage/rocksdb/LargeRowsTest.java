@@ -107,6 +107,21 @@ class LargeRowsTest {
     }
 
     @Test
+    void aViewKeepsThePartsOutOfTheBlockCache() throws Exception {
+        try (var storage = RocksStorage.open(dir, CONFIG)) {
+            commit(storage, "a", 9 * MIB);
+            storage.database().freezeAll();
+            storage.database().drain();
+            try (var view = storage.view()) {
+                assertEquals(model.get(Bytes.utf8("a")), view.get(Bytes.utf8("a")));
+            }
+
+            long cached = storage.database().db().getLongProperty("rocksdb.block-cache-usage");
+            assertTrue(cached < MIB, cached + " bytes");
+        }
+    }
+
+    @Test
     void aRestoreStoresLargeRowsInParts() {
         var source = new MemoryStorage();
         commit(source, "aa", 3 * MIB);

@@ -85,6 +85,24 @@ class OverloadTest {
         }
     }
 
+    @Test
+    void fewOversizedMemtablesAreCongestionToo() throws Exception {
+        int bytes = (int) SMALL.memtableBytes() * SMALL.memtablesMax();
+        try (var storage = open()) {
+            storage.database().db().pauseBackgroundWork();
+            for (int index = 1; index <= 2; index++) {
+                TestCommits.commit(storage, put(index, bytes), index, new Revision(index));
+                storage.database().freezeAll();
+                storage.database().drain();
+            }
+            boolean wasCongested = storage.isCongested();
+            storage.database().db().continueBackgroundWork();
+
+            assertTrue(wasCongested);
+            Await.eagerly("the end of the congestion", () -> !storage.isCongested());
+        }
+    }
+
     /// Otherwise the memory would grow without limit.
     @Test
     @Tag("long")
