@@ -271,7 +271,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     public boolean owesReplies() {
         if (!draining || responses.isStreaming()) return false;
         var unsent = channel().unsafe().outboundBuffer();
-        return isBusy() || unsent != null && !unsent.isEmpty()
+        return isBusy() || unsent != null && unsent.totalPendingWriteBytes() > 0
                 || closing.isClientSending(decoder.lastBytesNanos());
     }
 

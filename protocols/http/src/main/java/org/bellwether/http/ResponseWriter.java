@@ -55,7 +55,7 @@ final class ResponseWriter {
             streamedBody.sendNext();
             return;
         }
-        if (reply.body.length > SlicedWrites.WHOLE_BYTES_MAX) SlicedWrites.addTo(ctx.channel());
+        SlicedWrites.prepare(ctx.channel(), reply.body.length);
         var response = reply.response(request.wantsHeadersOnly());
         server.addCommonHeaders(response, request);
         if (isLast) {

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import org.bellwether.http.exchange.Reply.Stream;
+import org.bellwether.frontend.connections.SlicedWrites;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a body in pieces, no faster than the client reads it. If the stream fails, the connection
@@ -59,6 +60,7 @@ final class StreamedBody {
             var slice = Unpooled.wrappedBuffer(bytes, written, length);
             piece = written + length < bytes.length ? bytes : null;
             written = piece == null ? 0 : written + length;
+            SlicedWrites.prepare(context.channel(), length);
             var _ = context.writeAndFlush(new DefaultHttpContent(slice), context.voidPromise());
             if (piece != null || !context.channel().isWritable()) onBackedUp.run();
             // Runs later, because a stream that answers at once would recurse with every piece.

@@ -154,7 +154,8 @@ final class GrpcRpc extends Rpc {
         }
         hasSentHeaders = true;
         var encoded = start.toByteArray();
-        writeData(client.channel().alloc().buffer(PREFIX_BYTES + encoded.length).writeByte(0)
+        // On the heap, because it waits until the client reads.
+        writeData(Unpooled.buffer(PREFIX_BYTES + encoded.length).writeByte(0)
                 .writeInt(length).writeBytes(encoded));
     }
 

@@ -1,8 +1,11 @@
 package org.bellwether.frontend.connections;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -14,22 +17,31 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a large reply one slice per turn of the loop. Netty would copy or encrypt all of it at
-/// once. Waiting slices count as unsent bytes of the channel, so back-pressure works as for other
-/// replies.
+/// once, outside of the heap, where the node has little room. For the same reason, the replies for a
+/// client that is behind wait here, on the heap. All of this counts as unsent bytes of the channel,
+/// so back-pressure works as for other replies.
 public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
     /// Longer buffers are sent in slices.
-    public static final int WHOLE_BYTES_MAX = 256 * 1024;
-
     private static final int SLICE_BYTES = 256 * 1024;
+    /// A client with more unsent bytes is behind.
+    private static final int UNSENT_BYTES_MAX = 64 * 1024;
 
     private @Nullable PendingWriteQueue slices;
     private boolean isSending;
 
     private SlicedWrites() {}
 
-    /// Called before a large reply is written. Connections without such replies have no such
-    /// handler.
-    public static void addTo(Channel channel) {
+    /// Called before each reply is written. Only the connections that need this handler get it.
+    public static void prepare(Channel channel, int replyBytes) {
+        if (replyBytes > SLICE_BYTES || isBehind(channel)) addTo(channel);
+    }
+
+    private static boolean isBehind(Channel channel) {
+        var unsent = channel.unsafe().outboundBuffer();
+        return unsent != null && unsent.totalPendingWriteBytes() > UNSENT_BYTES_MAX;
+    }
+
+    private static void addTo(Channel channel) {
         var pipeline = channel.pipeline();
         if (!channel.isActive() || pipeline.get(SlicedWrites.class) != null) return;
         var tls = pipeline.context(SslHandler.class);
@@ -52,14 +64,23 @@ public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         var queue = queue(ctx);
-        if (message instanceof ByteBuf bytes && bytes.readableBytes() > WHOLE_BYTES_MAX) {
+        if (message instanceof ByteBuf bytes && bytes.readableBytes() > SLICE_BYTES) {
             while (bytes.readableBytes() > SLICE_BYTES)
                 queue.add(bytes.readRetainedSlice(SLICE_BYTES), ctx.newPromise());
-        } else if (queue.isEmpty()) {
+            queue.add(bytes, promise.unvoid());
+        } else if (queue.isEmpty() && !isBehind(ctx.channel())) {
             var _ = ctx.write(message, promise);
-            return;
+        } else {
+            queue.add(message instanceof ByteBuf bytes ? moveToHeap(bytes) : message,
+                    promise.unvoid());
         }
-        queue.add(message, promise.unvoid());
+    }
+
+    /// Releases the buffer, and returns a copy without spare capacity.
+    public static ByteBuf moveToHeap(ByteBuf bytes) {
+        var copy = ByteBufUtil.getBytes(bytes);
+        bytes.release();
+        return Unpooled.wrappedBuffer(copy);
     }
 
     @Override
@@ -76,8 +97,9 @@ public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
         isSending = !queue.isEmpty();
         long rest = queue.bytes() - SLICE_BYTES;
         ChannelFuture last = null;
+        // After a gap, the client would match replies to the wrong requests.
         while (!queue.isEmpty() && queue.bytes() > rest)
-            last = queue.removeAndWrite();
+            last = queue.removeAndWrite().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         if (last == null) return;
         last.addListener(_ -> {
             var _ = ctx.executor().schedule(() -> sendNext(ctx), 0, TimeUnit.NANOSECONDS);

@@ -1,6 +1,5 @@
 package org.bellwether.resp.connection;
 
-import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.WriteBufferWaterMark;
 import org.bellwether.api.Limits;
@@ -132,8 +131,8 @@ final class ReplySender {
         if (replies != null) {
             server.counters().sentBytes += replies.readableBytes();
             connection.totals().sentBytes.addAndGet(replies.readableBytes());
+            SlicedWrites.prepare(ctx.channel(), replies.readableBytes());
         }
-        if (replies instanceof CompositeByteBuf) SlicedWrites.addTo(ctx.channel());
         if (hasSentLast) {
             if (replies != null) replies.release();
         } else if (isLast) {
