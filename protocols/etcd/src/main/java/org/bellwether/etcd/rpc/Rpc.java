@@ -168,10 +168,8 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
         onEnd.forEach(Runnable::run);
     }
 
-    /// Called periodically.
-    final void checkLeader(boolean hasLeader) {
-        if (requiresLeader && !hasLeader && method.shape() != RpcMethod.Shape.ONE_TO_ONE)
-            fail(RpcError.Known.NO_LEADER.error());
+    final boolean isStreamThatRequiresLeader() {
+        return requiresLeader && method.shape() != RpcMethod.Shape.ONE_TO_ONE;
     }
 
     // The side of the services.
@@ -336,8 +334,9 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
 
     public final void fail(RpcError error) {
         // Go's client gives up a stream for good at "no leader", also one that has asked for none.
-        boolean mustGoOn = method.shape() != RpcMethod.Shape.ONE_TO_ONE && !requiresLeader
-                && error.text().equals(RpcError.Known.NO_LEADER.text());
+        boolean mustGoOn = method.shape() != RpcMethod.Shape.ONE_TO_ONE
+                && error.text().equals(RpcError.Known.NO_LEADER.text())
+                && (!requiresLeader || client.nodeKnowsLeader());
         end(mustGoOn ? RpcError.Known.TIMED_OUT.error() : error);
     }
 

@@ -232,8 +232,13 @@ final class RpcClient implements ClientConnection {
         return !hasCalled && System.nanoTime() - openedNanos > time.toNanos();
     }
 
-    void checkLeader(boolean hasLeader) {
-        if (!hasLeader) List.copyOf(calls).forEach(call -> call.checkLeader(false));
+    boolean nodeKnowsLeader() {
+        return server.host().store().node().leader() != null;
+    }
+
+    void failStreamsThatRequireLeader(RpcError.Known why) {
+        for (var call : List.copyOf(calls))
+            if (call.isStreamThatRequiresLeader()) call.fail(why.error());
     }
 
     /// Ends the streams, refuses new calls, and closes the connection when the others are answered.

@@ -42,6 +42,7 @@ public final class RpcServer implements FrontEnd {
     private final TlsProfile tls;
     private final ClientPort<RpcClient> port;
     private final WriteQueue writes;
+    private final LeaderRequirement leaderRequirement = new LeaderRequirement(System.nanoTime());
     private @Nullable ScheduledFuture<?> periodicCheck;
 
     /// @param clientAuthorities whose certificates stand for users
@@ -108,10 +109,10 @@ public final class RpcServer implements FrontEnd {
     }
 
     void checkConnections(long nowNanos) {
-        boolean hasLeader = host.store().node().notReady() == null;
+        var unmet = leaderRequirement.check(host.store().node(), nowNanos);
         boolean needsTls = host.security().requiresLogin();
         for (var client : port.connections()) {
-            client.checkLeader(hasLeader);
+            if (unmet != null) client.failStreamsThatRequireLeader(unmet);
             client.evictIfStalled(nowNanos);
             // A snapshot keeps old values for as long as it runs, and writes may need their memory.
             if (client.hasNotReadFor(SILENCE_MAX, nowNanos))
