@@ -34,7 +34,7 @@ public record ExportFile(KeyCounter contents, long bytes) {
         var start = SnapshotRequest.send(node);
         var contents = new KeyCounter();
         var source = node.in().asSource();
-        try (var part = AtomicFile.create(file)) {
+        try (var part = AtomicFile.createOutput(file)) {
             var out = Channels.newOutputStream(part.channel());
             var reader = new RdbFileReader((into, at, countMax) -> {
                 int count = source.read(into, at, countMax);

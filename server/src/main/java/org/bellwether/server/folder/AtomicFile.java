@@ -47,6 +47,14 @@ public final class AtomicFile implements AutoCloseable {
         return new AtomicFile(folder, whole, part, channel);
     }
 
+    /// For the output of a command, which leaves nothing if a signal stops it. Its next run may write
+    /// to another name. A node must not use this, because the JVM keeps each name until it exits.
+    public static AtomicFile createOutput(Path file) throws IOException {
+        var output = create(file);
+        output.temporary.toFile().deleteOnExit();
+        return output;
+    }
+
     /// Replaces a small file. After a crash it has either the old or the new content.
     public static void replace(Path file, byte[] content) throws IOException {
         try (var fresh = create(file)) {

@@ -69,7 +69,7 @@ public final class BackupFile {
     /// @throws IOException if the file cannot be written, or the stream breaks
     public static Summary receive(InputStream from, Path file, LongConsumer progress)
             throws IOException {
-        try (var part = AtomicFile.create(file)) {
+        try (var part = AtomicFile.createOutput(file)) {
             var summary = read(
                     new Tee(new BufferedInputStream(from, COPY_BYTES), part.channel()),
                     counting(progress, key -> RowKeys.spaceOf(key) != RowKeys.NO_SPACE));

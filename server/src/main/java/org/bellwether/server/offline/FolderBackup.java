@@ -31,7 +31,7 @@ public final class FolderBackup {
             Bootstrap.refuseUnfinishedCommand(dir);
             throw new StartException("there is no node in " + dir);
         }
-        try (var part = AtomicFile.create(file);
+        try (var part = AtomicFile.createOutput(file);
                 var node = StoppedNode.openToRead(dir)) {
             node.apply(node.committedThrough());
             long leftOut = node.recovered.last().index() - node.storage().appliedIndex();
