@@ -77,7 +77,7 @@ public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
     }
 
     /// Releases the buffer, and returns a copy without spare capacity.
-    public static ByteBuf moveToHeap(ByteBuf bytes) {
+    private static ByteBuf moveToHeap(ByteBuf bytes) {
         var copy = ByteBufUtil.getBytes(bytes);
         bytes.release();
         return Unpooled.wrappedBuffer(copy);

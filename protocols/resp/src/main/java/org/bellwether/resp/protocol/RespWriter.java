@@ -9,7 +9,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.function.Consumer;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.frontend.connections.SlicedWrites;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the replies of one connection in RESP2, or in RESP3 after `HELLO 3`. All replies of one
@@ -164,11 +163,16 @@ public final class RespWriter extends ReplyWriter {
     private void extend(int roomBytes, byte[]... arrays) {
         var parts = out() instanceof CompositeByteBuf known
                 ? known.capacity(known.writerIndex())
-                : Unpooled.compositeBuffer(Integer.MAX_VALUE).addComponent(true,
-                        SlicedWrites.moveToHeap(out()));
+                : moveToHeap(out());
         for (var array : arrays)
             parts.addComponent(true, Unpooled.wrappedBuffer(array));
         buffer = parts.addComponent(false, Unpooled.wrappedBuffer(new byte[roomBytes]));
+    }
+
+    private static CompositeByteBuf moveToHeap(ByteBuf direct) {
+        var copy = Unpooled.copiedBuffer(direct);
+        direct.release();
+        return Unpooled.compositeBuffer(Integer.MAX_VALUE).addComponent(true, copy);
     }
 
     private ByteBuf out() {
