@@ -37,6 +37,7 @@ final class PeerQueue {
     private final Limits limits;
     private final MessageVersionCheck versions;
     private final LongSupplier ids;
+    private final Runnable onForwardDropped;
     private final Deque<Queued> waiting = new ArrayDeque<>();
     /// The message before all waiting ones.
     private @Nullable Transfer transfer;
@@ -64,6 +65,7 @@ final class PeerQueue {
         final Frame frame;
         final long replyBytes;
         final boolean isPublished;
+        final boolean isForward;
         int sentBytes;
         int requestedBytes;
 
@@ -72,17 +74,19 @@ final class PeerQueue {
             this.frame = PeerCodec.encode(queued.part.message(), (int) queued.replyBytes());
             this.replyBytes = queued.replyBytes();
             this.isPublished = queued.publishedBytes() > 0;
+            this.isForward = queued.part.message() instanceof PeerMessage.Forward;
         }
     }
 
     /// @param ids returns an unused ID for a message in pieces
     PeerQueue(NodeId peer, Transport transport, Limits limits, MessageVersionCheck versions,
-            LongSupplier ids, long nowNanos) {
+            LongSupplier ids, Runnable onForwardDropped, long nowNanos) {
         this.peer = peer;
         this.transport = transport;
         this.limits = limits;
         this.versions = versions;
         this.ids = ids;
+        this.onForwardDropped = onForwardDropped;
         this.movedNanos = nowNanos;
     }
 
@@ -123,6 +127,8 @@ final class PeerQueue {
 
     void received(PeerMessage.PieceRequest request, long nowNanos) {
         if (transfer == null || transfer.id != request.id()) return;
+        // The request has waited during a pause of this node, and the peer may have given up since.
+        if (transfer.isForward && isAbandoned(nowNanos)) return;
         transfer.requestedBytes = Math.min(request.untilBytes(), transfer.frame.bytes());
         movedNanos = nowNanos;
     }
@@ -154,8 +160,11 @@ final class PeerQueue {
                 || transport.bytesWaiting(peer) < limits.peerBufferBytesMax() / BUSY_SHARE;
     }
 
-    /// Sends the requested pieces. The writes of a dropped message end as *unknown* by their
-    /// timeouts.
+    private boolean isAbandoned(long nowNanos) {
+        return nowNanos - movedNanos > SILENCE_MAX.toNanos();
+    }
+
+    /// Sends the requested pieces.
     ///
     /// @return whether the next message may follow
     private boolean finishTransfer(long nowNanos) {
@@ -168,8 +177,8 @@ final class PeerQueue {
             transport.send(peer, new PeerMessage.Piece(current.id, from,
                     current.frame.copy(from, current.sentBytes)));
         }
-        boolean isAbandoned = nowNanos - movedNanos > SILENCE_MAX.toNanos();
-        if (current.sentBytes < current.frame.bytes() && !isAbandoned) return false;
+        if (current.isForward && isAbandoned(nowNanos)) onForwardDropped.run();
+        if (current.sentBytes < current.frame.bytes() && !isAbandoned(nowNanos)) return false;
         replyBytes -= current.replyBytes;
         transfer = null;
         return true;

@@ -386,9 +386,9 @@ public final class Writes {
         scheduleTurnIfWaiting();
     }
 
-    /// See [SentRequests#linkReplaced].
-    public void linkReplaced(NodeId peer) {
-        sent.linkReplaced(peer);
+    /// See [SentRequests#messagesMayBeLost].
+    public void messagesMayBeLost(NodeId peer) {
+        sent.messagesMayBeLost(peer);
     }
 
     public void onTick(Raft raft) {
