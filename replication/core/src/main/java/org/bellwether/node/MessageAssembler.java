@@ -13,6 +13,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.transport.BadFrameException;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ final class MessageAssembler {
     /// While a message is decoded, it exists as a frame and as objects.
     private static final int COPIES = 2;
 
+    private final Transport transport;
     private final Loop loop;
     private final NodeContext context;
     private final int messageBytesMax;
@@ -60,8 +62,9 @@ final class MessageAssembler {
 
     /// @param messageBytesMax  a larger offer is ignored
     /// @param areClientsBehind whether this node's clients must first read earlier large replies
-    MessageAssembler(Loop loop, NodeContext context, int messageBytesMax,
+    MessageAssembler(Transport transport, Loop loop, NodeContext context, int messageBytesMax,
             BooleanSupplier areClientsBehind) {
+        this.transport = transport;
         this.loop = loop;
         this.context = context;
         this.pool = new MemoryPool(context.memory());
@@ -91,7 +94,7 @@ final class MessageAssembler {
         var frame = message.frame;
         if (frame == null || piece.offset() != frame.position()
                 || piece.content().length > frame.remaining()) {
-            drop(from);
+            abandon(from, "has an unexpected piece");
             return null;
         }
         message.heardNanos = loop.nanoTime();
@@ -112,7 +115,7 @@ final class MessageAssembler {
             }
             return message;
         } catch (BadFrameException damaged) {
-            log.warn("dropped a large message from node {}: {}", from, damaged.getMessage());
+            abandon(from, "is damaged: " + damaged.getMessage());
             return null;
         }
     }
@@ -126,6 +129,12 @@ final class MessageAssembler {
     /// Drops the incomplete message of a peer whose link has closed, or was replaced.
     void linkClosed(NodeId peer) {
         drop(peer);
+    }
+
+    private void abandon(NodeId peer, String problem) {
+        log.warn("reconnecting to node {}, because a large message from it {}", peer, problem);
+        drop(peer);
+        transport.reconnect(peer);
     }
 
     private void drop(NodeId peer) {
@@ -157,7 +166,7 @@ final class MessageAssembler {
     void onHeartbeat(long nowNanos) {
         new LinkedHashMap<>(incoming).forEach((peer, message) -> {
             boolean isSilent = nowNanos - message.heardNanos > PeerQueue.SILENCE_MAX.toNanos();
-            if (message.frame != null && isSilent) drop(peer);
+            if (message.frame != null && isSilent) abandon(peer, "has stalled");
         });
         incoming.forEach(this::request);
     }

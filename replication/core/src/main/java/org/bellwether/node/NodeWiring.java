@@ -131,8 +131,8 @@ final class NodeWiring {
         this.heaps = new MemberHeaps(settings, context);
         this.versions = new MessageVersionCheck(checks, local.machine()::version);
         this.sender = new PeerSender(transport, platform, limits, context, parts.legacy(),
-                versions, this::onForwardDropped);
-        this.assembler = new MessageAssembler(loop, context,
+                versions);
+        this.assembler = new MessageAssembler(transport, loop, context,
                 limits.forHeapOf(settings.heapBytes()).frameBytesMax(),
                 () -> areClientsBehind.getAsBoolean());
 
@@ -201,10 +201,6 @@ final class NodeWiring {
         this.store = new NodeStore(context, timer, deadlines, local, writes, largeValues,
                 manyParts, shutdown, reads, waits, broadcast, maintenance, views, unsynced);
         this.preference = new LeaderPreference(settings, store, replaceable.voters());
-    }
-
-    private void onForwardDropped(NodeId leader) {
-        writes.messagesMayBeLost(leader);
     }
 
     // Raft starts from the recovered log, so these parts are connected at the end of the start.

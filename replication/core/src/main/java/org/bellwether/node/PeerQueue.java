@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A large message is offered first, and sent in pieces as the peer's [MessageAssembler] requests
 /// them. Few pieces are in the link's buffer at a time, so heartbeats and appends pass between them.
+///
+/// The side that gives up such a message closes the links. Only that tells the callers on both nodes
+/// that their request or its reply is lost.
 final class PeerQueue {
     private static final Logger log = LoggerFactory.getLogger(PeerQueue.class);
     /// A message in pieces is dropped if its other side is silent for this long.
@@ -37,7 +40,6 @@ final class PeerQueue {
     private final Limits limits;
     private final MessageVersionCheck versions;
     private final LongSupplier ids;
-    private final Runnable onForwardDropped;
     private final Deque<Queued> waiting = new ArrayDeque<>();
     /// The message before all waiting ones.
     private @Nullable Transfer transfer;
@@ -65,7 +67,6 @@ final class PeerQueue {
         final Frame frame;
         final long replyBytes;
         final boolean isPublished;
-        final boolean isForward;
         int sentBytes;
         int requestedBytes;
 
@@ -74,19 +75,17 @@ final class PeerQueue {
             this.frame = PeerCodec.encode(queued.part.message(), (int) queued.replyBytes());
             this.replyBytes = queued.replyBytes();
             this.isPublished = queued.publishedBytes() > 0;
-            this.isForward = queued.part.message() instanceof PeerMessage.Forward;
         }
     }
 
     /// @param ids returns an unused ID for a message in pieces
     PeerQueue(NodeId peer, Transport transport, Limits limits, MessageVersionCheck versions,
-            LongSupplier ids, Runnable onForwardDropped, long nowNanos) {
+            LongSupplier ids, long nowNanos) {
         this.peer = peer;
         this.transport = transport;
         this.limits = limits;
         this.versions = versions;
         this.ids = ids;
-        this.onForwardDropped = onForwardDropped;
         this.movedNanos = nowNanos;
     }
 
@@ -128,16 +127,21 @@ final class PeerQueue {
     void received(PeerMessage.PieceRequest request, long nowNanos) {
         if (transfer == null || transfer.id != request.id()) return;
         // The request has waited during a pause of this node, and the peer may have given up since.
-        if (transfer.isForward && isAbandoned(nowNanos)) return;
+        if (isAbandoned(nowNanos)) return;
         transfer.requestedBytes = Math.min(request.untilBytes(), transfer.frame.bytes());
         movedNanos = nowNanos;
     }
 
     /// Sends as much as the link and the peer take now.
     ///
-    /// @return whether nothing is left
+    /// @return whether this queue has ended, because it is empty or has closed its link
     boolean sendAll(long nowNanos) {
-        while (finishTransfer(nowNanos) && !waiting.isEmpty() && mayLeave(waiting.getFirst())) {
+        if (isAbandoned(nowNanos)) {
+            log.warn("reconnecting to node {}, because a large message for it has stalled", peer);
+            transport.reconnect(peer);
+            return true;
+        }
+        while (finishTransfer() && !waiting.isEmpty() && mayLeave(waiting.getFirst())) {
             var next = waiting.removeFirst();
             publishedBytes -= next.publishedBytes();
             movedNanos = nowNanos;
@@ -161,13 +165,13 @@ final class PeerQueue {
     }
 
     private boolean isAbandoned(long nowNanos) {
-        return nowNanos - movedNanos > SILENCE_MAX.toNanos();
+        return transfer != null && nowNanos - movedNanos > SILENCE_MAX.toNanos();
     }
 
     /// Sends the requested pieces.
     ///
     /// @return whether the next message may follow
-    private boolean finishTransfer(long nowNanos) {
+    private boolean finishTransfer() {
         var current = transfer;
         if (current == null) return true;
         while (current.sentBytes < current.requestedBytes
@@ -177,8 +181,7 @@ final class PeerQueue {
             transport.send(peer, new PeerMessage.Piece(current.id, from,
                     current.frame.copy(from, current.sentBytes)));
         }
-        if (current.isForward && isAbandoned(nowNanos)) onForwardDropped.run();
-        if (current.sentBytes < current.frame.bytes() && !isAbandoned(nowNanos)) return false;
+        if (current.sentBytes < current.frame.bytes()) return false;
         replyBytes -= current.replyBytes;
         transfer = null;
         return true;

@@ -110,7 +110,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
     public void connected(NodeId peer) {
         onLinkChange(() -> {
             assembler.linkClosed(peer);
-            writes.messagesMayBeLost(peer);
+            writes.linkReplaced(peer);
             driver.handle(new Event.Connected(peer));
             maintenance.connected(peer);
             redelivery.failures().connected(peer);

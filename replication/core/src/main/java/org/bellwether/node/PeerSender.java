@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.ReplySplitter.Part;
@@ -36,15 +35,12 @@ final class PeerSender {
     private final NodeContext context;
     private final LegacyWrites legacy;
     private final MessageVersionCheck versions;
-    private final Consumer<NodeId> onForwardDropped;
     private final Map<NodeId, PeerQueue> queues = new LinkedHashMap<>();
     private long lastId;
     private boolean isRetryScheduled;
 
-    /// @param onForwardDropped gets the leader. It must send no message
     PeerSender(Transport transport, Platform platform, Limits limits, NodeContext context,
-            LegacyWrites legacy, MessageVersionCheck versions, Consumer<NodeId> onForwardDropped) {
-        this.onForwardDropped = onForwardDropped;
+            LegacyWrites legacy, MessageVersionCheck versions) {
         this.legacy = legacy;
         this.versions = versions;
         this.transport = transport;
@@ -146,8 +142,7 @@ final class PeerSender {
     private void add(NodeId to, List<Part> parts) {
         if (!transport.isLinked(to)) return;
         var queue = queues.computeIfAbsent(to,
-                _ -> new PeerQueue(to, transport, limits, versions, this::nextId,
-                        () -> onForwardDropped.accept(to), loop.nanoTime()));
+                _ -> new PeerQueue(to, transport, limits, versions, this::nextId, loop.nanoTime()));
         for (var part : parts)
             queue.add(part, mayUsePieces());
         sendWaiting();

@@ -37,6 +37,10 @@ public interface Transport extends AutoCloseable {
     /// Sends all queued messages.
     void flush();
 
+    /// Closes the connections to this peer and from it, and opens new ones. So both nodes learn that messages were lost.
+    /// The receiver gets no further message of the old connection, and is notified after this call has returned.
+    void reconnect(NodeId peer);
+
     @Override
     void close();
 

@@ -277,6 +277,9 @@ class OlderSnapshotTest implements Loop, Transport {
     }
 
     @Override
+    public void reconnect(NodeId peer) {}
+
+    @Override
     public void flush() {}
 
     @Override

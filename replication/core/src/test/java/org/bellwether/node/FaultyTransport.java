@@ -95,6 +95,11 @@ public final class FaultyTransport implements Transport {
     }
 
     @Override
+    public void reconnect(NodeId peer) {
+        real.reconnect(peer);
+    }
+
+    @Override
     public void close() {
         real.close();
     }

@@ -3,16 +3,21 @@ package org.bellwether.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.testing.Await;
+import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +46,33 @@ class WriteLimitTest {
         assertInstanceOf(Refusal.OverLimit.class, small.check(batch));
         assertEquals(Limits.WRITE_BYTES_MIN, small.batchBytesMax());
         assertNull(Limits.DEFAULT.forHeapOf(GIB / 2).check(batch));
+    }
+
+    @Test
+    void aWriteIsNotOfferedAgainAfterTheLimitHasFallen(@TempDir Path folder) throws Exception {
+        try (var cluster = new LocalCluster(folder, 2)) {
+            awaitLimit(cluster, Limits.WRITE_BYTES_MAX);
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            var offered = new CompletableFuture<PeerMessage>();
+            leader.transport.dropsReceived = message -> {
+                if (message instanceof PeerMessage.PieceOffer) offered.complete(message);
+                return message instanceof PeerMessage.PieceOffer;
+            };
+            cluster.heapBytes = GIB / 4;
+            var put = new Command.Put(Bytes.utf8("k"), Bytes.wrap(new byte[1_000_000]));
+            int puts = Limits.DEFAULT.forHeapOf(cluster.heapBytes).frameBytesMax() / 1_000_000 + 1;
+            var outcome = replica.store.write(new Command.Batch(Collections.nCopies(puts, put)),
+                    Duration.ofMinutes(1));
+            Await.eagerly("the offer", offered::isDone);
+
+            cluster.join(leader, "small");
+            awaitLimit(cluster, Limits.WRITE_BYTES_MIN);
+            replica.loop.execute(() -> replica.transport.reconnect(leader.self.id()));
+
+            assertTrue(outcome.join() instanceof Outcome.Refused(Refusal.OverLimit _),
+                    outcome.join().toString());
+        }
     }
 
     @Test

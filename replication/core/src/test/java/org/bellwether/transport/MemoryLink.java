@@ -51,6 +51,11 @@ final class MemoryLink {
         });
     }
 
+    /// Called on the receiver's event loop.
+    void stopReceiving() {
+        receiving = false;
+    }
+
     void close() {
         closed = true;
         to.loop().execute(() -> {

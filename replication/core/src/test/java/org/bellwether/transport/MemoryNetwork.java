@@ -50,6 +50,14 @@ public final class MemoryNetwork {
         updateLinks();
     }
 
+    synchronized void cutBoth(MemoryTransport one, NodeId peer) {
+        var other = started.get(peer);
+        if (other == null) return;
+        links.stream().filter(link -> link.joins(other, one)).forEach(MemoryLink::stopReceiving);
+        links.stream().filter(link -> link.joins(one, other) || link.joins(other, one)).toList()
+                .forEach(this::cut);
+    }
+
     private void updateLinks() {
         links.removeIf(link -> {
             if (wanted(link.from(), link.to())) return false;

@@ -86,6 +86,12 @@ final class MemoryTransport implements Transport {
     }
 
     @Override
+    public void reconnect(NodeId peer) {
+        unflushed.remove(up.remove(peer));
+        network.cutBoth(this, peer);
+    }
+
+    @Override
     public void close() {
         closed = true;
         up.clear();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
@@ -24,6 +25,8 @@ public abstract class TestPeer implements Transport.Receiver, AutoCloseable {
             8192, 16_384, 16_384, 1024, 8, 128 * 1024, 256 * 1024, 8, 8, 4096, 8);
 
     public final NodeId id;
+    /// Runs on the event loop, after a message is recorded.
+    volatile Consumer<PeerMessage> onReceived = _ -> {};
     private final List<String> seen = new ArrayList<>();
 
     protected TestPeer(NodeId id) {
@@ -137,6 +140,7 @@ public abstract class TestPeer implements Transport.Receiver, AutoCloseable {
             case PeerMessage.Forward forward -> forward.commands().getFirst().length + " bytes";
             default -> message;
         });
+        onReceived.accept(message);
     }
 
     @Override

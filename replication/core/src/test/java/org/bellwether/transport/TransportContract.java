@@ -56,6 +56,42 @@ public abstract class TransportContract {
     }
 
     @Test
+    void reconnectTellsBothNodesOfTheLoss_andLinksThemAgain() throws IOException {
+        try (var a = start(1); var b = start(2)) {
+            link(a, b);
+            a.onLoop(() -> {
+                a.transport().reconnect(TestPeer.id(9));
+                a.transport().reconnect(b.id);
+                assertFalse(a.transport().isLinked(b.id));
+                assertEquals(0, a.count("undelivered 2") + a.count("disconnected 2"));
+            });
+            a.await("undelivered 2");
+            b.await("undelivered 1");
+            a.forget();
+            b.forget();
+            a.untilLinkedTo(b);
+            b.untilLinkedTo(a);
+        }
+    }
+
+    @Test
+    void reconnectDropsTheMessagesThatHaveAlreadyArrived() throws IOException {
+        try (var a = start(1); var b = start(2)) {
+            link(a, b);
+            b.onReceived = message -> {
+                if (message.equals(TestPeer.say(1))) b.transport().reconnect(a.id);
+            };
+            a.onLoop(() -> {
+                a.transport().send(b.id, TestPeer.say(1));
+                a.transport().send(b.id, TestPeer.say(2));
+                a.transport().flush();
+            });
+            b.await("disconnected 1");
+            assertEquals(0, b.count("1 says 2"));
+        }
+    }
+
+    @Test
     void aClosedTransportReportsNoEvents() throws IOException {
         var a = start(1);
         try (var b = start(2)) {

@@ -55,13 +55,18 @@ final class IncomingLinks {
         this.members = members;
         this.removed = removed;
         reportedFormerMembers.retainAll(members);
-        for (var link : new ArrayList<>(links.entrySet())) {
-            boolean hasLeft = !members.contains(link.getKey()) && before.contains(link.getKey());
-            if (hasLeft || removed.contains(link.getKey())) {
-                link.getValue().cancelRenewal();
-                var _ = link.getValue().channel.close();
-            }
+        for (var peer : List.copyOf(links.keySet())) {
+            boolean hasLeft = !members.contains(peer) && before.contains(peer);
+            if (hasLeft || removed.contains(peer)) close(peer);
         }
+    }
+
+    void close(NodeId peer) {
+        var link = links.get(peer);
+        if (link == null) return;
+        link.isClosing = true;
+        link.cancelRenewal();
+        var _ = link.channel.close();
     }
 
     LinkSecurity securityOf(Channel accepted) {
@@ -213,6 +218,8 @@ final class IncomingLinks {
         private final Address returnAddress;
         private final LinkSecurity security;
         private long heardNanos = System.nanoTime();
+        /// Frames that were read before the close must not overtake a message that the node has dropped.
+        private boolean isClosing;
         /// The connection that takes over from this one.
         private @Nullable Reader renewal;
         /// The messages that arrived before this connection took over. It stops reading at the first.
@@ -245,7 +252,7 @@ final class IncomingLinks {
             var _ = channel.close();
             if (next == null || !next.channel.isActive()) return;
             links.put(peer, next);
-            next.early.forEach(message -> owner.received(peer, message));
+            next.early.forEach(next::deliver);
             next.early.clear();
             next.channel.config().setAutoRead(true);
         }
@@ -264,8 +271,12 @@ final class IncomingLinks {
             if (message instanceof PeerMessage.LinkRenewed) {
                 handOver();
             } else {
-                owner.received(peer, (PeerMessage) message);
+                deliver((PeerMessage) message);
             }
+        }
+
+        private void deliver(PeerMessage message) {
+            if (!isClosing) owner.received(peer, message);
         }
 
         @Override

@@ -309,6 +309,13 @@ public final class NettyTransport implements Transport {
         unflushed.clear();
     }
 
+    @Override
+    public void reconnect(NodeId peer) {
+        var link = outgoing.get(peer);
+        if (link != null && link.isUp()) link.disconnect();
+        incoming.close(peer);
+    }
+
     /// The receiver gets no more events. The sockets are closed when [#closed] completes.
     @Override
     public void close() {

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// DIALING → UP           the peer accepted the link
 /// DIALING → WAITING      no answer, or a refusal
 /// UP → UP                a connection with the present security settings has taken over
-/// UP → CLOSING           a limit was exceeded, or the link cannot be renewed
+/// UP → CLOSING           a limit was exceeded, a message was dropped, or the link cannot be renewed
 /// UP, CLOSING → WAITING  the connection closed; the last messages may be lost
 /// any → CLOSED           the link is not needed any more
 /// ```

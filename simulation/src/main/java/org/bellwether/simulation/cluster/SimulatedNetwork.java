@@ -66,6 +66,8 @@ public final class SimulatedNetwork {
         /// Whether the receiver knows that the link ended or was replaced. Nothing is delivered
         /// after that.
         boolean ended;
+        /// Whether the receiver also ignores the messages that are waiting for its loop.
+        boolean isIgnored;
 
         Link(SimulatedTransport from, SimulatedTransport to) {
             this.from = from;
@@ -194,7 +196,7 @@ public final class SimulatedNetwork {
         }
     }
 
-    /// One node does not want links with the other any longer.
+    /// One node closes both links with the other. They open again if they are still wanted.
     void closeLinks(SimulatedTransport endpoint, int other) {
         var outgoing = links[endpoint.node()][other];
         if (outgoing != null && outgoing.from == endpoint)
@@ -202,6 +204,12 @@ public final class SimulatedNetwork {
         var incoming = links[other][endpoint.node()];
         if (incoming != null && incoming.to == endpoint)
             close(incoming, chance.between(0, 3 * World.MILLI), 0);
+    }
+
+    void reconnect(SimulatedTransport endpoint, int other) {
+        var incoming = links[other][endpoint.node()];
+        if (incoming != null && incoming.to == endpoint) incoming.isIgnored = true;
+        closeLinks(endpoint, other);
     }
 
     /// Closes the link in one direction; both nodes notice.
@@ -405,7 +413,9 @@ public final class SimulatedNetwork {
             var message = PeerCodec.decode(ByteBuffer.wrap(parcel.bytes()));
             world.note(to, "← n" + (from + 1), message, parcel.crc());
             if (faultless) snapshots.delivered(to, message, world.now());
-            link.to.tell(receiver -> receiver.received(link.from.id(), message));
+            link.to.tell(receiver -> {
+                if (!link.isIgnored) receiver.received(link.from.id(), message);
+            });
         } catch (BadFrameException unreadable) {
             world.violated("an unchanged frame cannot be decoded: "
                     + FailureText.describe(unreadable));

@@ -133,6 +133,14 @@ final class SimulatedTransport implements Transport {
     }
 
     @Override
+    public void reconnect(NodeId peer) {
+        int other = network.indexOf(peer);
+        if (closed || other < 0) return;
+        outgoing.removeIf(each -> each.to() == other);
+        network.reconnect(this, other);
+    }
+
+    @Override
     public void close() {
         end(false);
     }

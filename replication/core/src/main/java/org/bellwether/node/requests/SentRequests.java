@@ -268,9 +268,9 @@ public final class SentRequests {
         });
     }
 
-    /// This peer has opened a new connection, or a large forward to it was dropped. Requests that the
-    /// log cannot answer keep waiting for their replies.
-    public void messagesMayBeLost(NodeId peer) {
+    /// This peer has opened a new connection, and replies on the one before may be lost. Requests
+    /// that the log cannot answer keep waiting for theirs.
+    public void linkReplaced(NodeId peer) {
         forEach(request -> {
             if (request.whyNoProof == null && request.leader.node().equals(peer)) fence(request);
         });

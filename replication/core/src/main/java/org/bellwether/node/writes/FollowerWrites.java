@@ -4,11 +4,17 @@ import java.util.ArrayList;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.Write;
 import org.bellwether.raft.Raft;
+import org.jspecify.annotations.Nullable;
 
 /// Forwards the waiting writes to the leader. Without a leader, they wait until their deadlines.
 record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole {
+    /// More than a frame adds to a single forwarded write.
+    private static final int FRAME_FIELDS_BYTES = 128;
+
     @Override
     public void enqueue(PendingWrite write) {
         stages.inbox.add(write);
@@ -38,13 +44,13 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
         taken.addAll(stages.forwarded.take(raft.membership().members().size()));
         for (var write : taken) {
             if (write.dropIfUnwanted(parts.loop())) continue;
-            var tooNew = parts.legacy().refusalToForward(write.command, parts.machine());
+            var refusal = refusalToForward(write.command);
             // The first release cannot read an upgrade.
             if (!write.addressee.allowsForwarding(parts.limits().forwardHopsMax())
                     || write.command.change instanceof Command.Upgrade) {
                 write.answer(new Outcome.NotLeader(raft.membership().find(leader)));
-            } else if (tooNew != null) {
-                write.answer(new Outcome.Refused(tooNew));
+            } else if (refusal != null) {
+                write.answer(new Outcome.Refused(refusal));
             } else {
                 accepted.add(write);
             }
@@ -52,5 +58,14 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
         stages.forwarded.forward(raft, accepted, parts.loop().nanoTime(),
                 parts.machine().version());
         if (!taken.isEmpty() && !stages.inbox.isEmpty()) parts.context().scheduleTurn();
+    }
+
+    /// The limits may have fallen since the write arrived. A leader ignores a frame above its own
+    /// limit, so the write would be offered for ever.
+    private @Nullable Refusal refusalToForward(Write write) {
+        int bytesMax = parts.context().writeLimits().frameBytesMax() - FRAME_FIELDS_BYTES;
+        return write.bytes > bytesMax
+                ? new Refusal.OverLimit("encoded write", write.bytes, bytesMax, "bytes")
+                : parts.legacy().refusalToForward(write, parts.machine());
     }
 }

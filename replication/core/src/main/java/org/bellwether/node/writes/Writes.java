@@ -386,9 +386,9 @@ public final class Writes {
         scheduleTurnIfWaiting();
     }
 
-    /// See [SentRequests#messagesMayBeLost].
-    public void messagesMayBeLost(NodeId peer) {
-        sent.messagesMayBeLost(peer);
+    /// See [SentRequests#linkReplaced].
+    public void linkReplaced(NodeId peer) {
+        sent.linkReplaced(peer);
     }
 
     public void onTick(Raft raft) {
