@@ -167,7 +167,7 @@ public final class JobClients {
         if (isStopped) return;
         var node = anyNode();
         if (nodes.stream().filter(SimulatedNode::isReady).count() < 3 || !node.isReady()
-                || chance.percent(50)) {
+                || chance.percent(50) || !canAnnounceStop(node)) {
             nodes.forEach(SimulatedNode::transfer);
             world.after(World.SECOND, this::operate);
             return;
@@ -182,6 +182,11 @@ public final class JobClients {
         node.onLoop(it -> it.transfer(null, TIMEOUT, _ -> node.onLoop(_ -> it.awaitWritesAnswered(
                 Duration.ofSeconds(3),
                 () -> world.after(200 * World.MILLI, node::stopGracefully)))));
+    }
+
+    /// Otherwise its peers must take the stop for a crash.
+    private static boolean canAnnounceStop(SimulatedNode node) {
+        return node.rulesVersion() >= RulesVersion.V6;
     }
 
     private void connect() {
