@@ -114,8 +114,8 @@ final class MessageAssembler {
                         _ -> new Reservation(pool)).resize(frame.limit());
             }
             return message;
-        } catch (BadFrameException damaged) {
-            abandon(from, "is damaged: " + damaged.getMessage());
+        } catch (BadFrameException corrupt) {
+            abandon(from, "is corrupt: " + corrupt.getMessage());
             return null;
         }
     }
