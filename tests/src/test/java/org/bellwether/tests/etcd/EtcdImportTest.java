@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.etcd.Gateway;
@@ -43,12 +44,14 @@ class EtcdImportTest {
                 change(etcd.gateway, requests);
                 first.awaitLine("the cluster follows");
                 change(etcd.gateway, requests);
+                etcd.gateway.put("kept", "");
                 awaitEqual(etcd.gateway, node.gateway);
                 assertTrue(node.gateway.post("kv/put", "{\"key\":\"YQ==\"}").body()
                         .contains("importing"));
             }
 
-            change(etcd.gateway, requests);
+            // One key must survive: a compacted source without any looks as if it had lost its data.
+            change(etcd.gateway, requests, body -> !body.contains("range_end"));
             etcd.gateway.post("kv/compaction",
                     "{\"revision\":" + etcd.gateway.put("last", "") + "}");
             etcd.gateway.post("lease/grant", "{\"ID\":77,\"TTL\":10000}");
@@ -130,12 +133,16 @@ class EtcdImportTest {
     }
 
     private static void change(Gateway etcd, RandomRequests requests) {
+        change(etcd, requests, _ -> true);
+    }
+
+    private static void change(Gateway etcd, RandomRequests requests, Predicate<String> isWanted) {
         long revision = etcd.put("changes", "");
         for (int i = 0; i < 100; i++) {
             var request = requests.next(revision);
             var body = JsonMessages.print(request.message());
-            if (!request.path().equals("kv/range") && !body.contains("request_range"))
-                etcd.post(request.path(), body);
+            boolean reads = request.path().equals("kv/range") || body.contains("request_range");
+            if (!reads && isWanted.test(body)) etcd.post(request.path(), body);
         }
     }
 
