@@ -259,6 +259,7 @@ class ChannelsTest {
                 each.send(words);
                 for (int i = 0; i < names; i++)
                     assertEquals("push", ((List<?>) each.read()).getFirst());
+                awaitRepliesReleased(each);
             }
             long held = node.heldBytes() - heldBefore;
             long living = reachableBytes() - livingBefore;
@@ -270,13 +271,12 @@ class ChannelsTest {
             for (var each : clients)
                 each.close();
         }
-        Await.eagerly("nothing more to be held", () -> {
-            try {
-                return node.heldBytes() <= heldBefore;
-            } catch (Exception broken) {
-                throw new AssertionError(broken);
-            }
-        });
+        Await.eagerly("nothing more to be held", () -> node.heldBytes() <= heldBefore);
+    }
+
+    /// A client can read a reply before the socket's thread has released it. It is counted until then.
+    private void awaitRepliesReleased(RespClient client) {
+        Await.until("the replies to be released", () -> node.unsentBytes(client.port()) == 0);
     }
 
     /// The heap size after a garbage collection.
@@ -296,12 +296,14 @@ class ChannelsTest {
         var patterns = new ArrayList<String>(List.of("PSUBSCRIBE"));
         for (int i = 0; i < 2_000; i++)
             patterns.add(bytes + "*" + i);
+        awaitRepliesReleased(listener);
         long before = node.heldBytes();
         for (var command : List.of("PSUBSCRIBE", "PUNSUBSCRIBE")) {
             patterns.set(0, command);
             listener.send(patterns.subList(0, 101).toArray(String[]::new));
             for (int i = 0; i < 100; i++)
                 listener.read();
+            awaitRepliesReleased(listener);
             long held = node.heldBytes() - before;
             if (command.equals("PSUBSCRIBE")) {
                 assertTrue(held > 100_000, held + " bytes");
