@@ -8,8 +8,6 @@
 # To declare users, settings and backups, see docs/unattended-start.md.
 x-container: &container
   image: localhost/bellwether:0.5.0
-  # A node that has halted or was removed must stay stopped, and Compose cannot tell that from a crash.
-  restart: "no"
   stop_grace_period: 30s
   read_only: true
   tmpfs: [/tmp]
@@ -19,6 +17,8 @@ x-container: &container
 
 x-node: &node
   <<: *container
+  # Also after a reboot. A node that needs an operator refuses each start, and its log says why.
+  restart: unless-stopped
   depends_on:
     setup: {condition: service_completed_successfully}
 

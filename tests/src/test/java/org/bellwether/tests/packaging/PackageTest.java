@@ -127,13 +127,12 @@ class PackageTest {
     }
 
     @Test
-    void debianPackageHasTheManual_andKeepsAHaltedNodeStopped(@TempDir Path dir) throws Exception {
+    void debianPackageHasTheManual_andKeepsOnlyARemovedNodeStopped(@TempDir Path dir) throws Exception {
         run("dpkg-deb", "--extract", deb().toString(), dir.toString());
         expectManual(Path.of(dir + MANUAL), MANUAL);
         expectShellSupport(dir.resolve("usr"));
         var unit = Files.readString(dir.resolve("lib/systemd/system/bellwether.service"));
-        assertContains("\nRestartPreventExitStatus=" + Exit.REMOVED + " " + Exit.HALTED + "\n",
-                unit);
+        assertContains("\nRestartPreventExitStatus=" + Exit.REMOVED + "\n", unit);
         var pages = Pattern.compile("file://(\\S+)").matcher(unit).results().toList();
         assertFalse(pages.isEmpty());
         pages.forEach(page -> assertTrue(Files.isRegularFile(Path.of(dir + page.group(1))),
