@@ -24,7 +24,7 @@ record Scenario(String name, int nodes, Set<ClientKind> clients, Set<Option> opt
         IMMEDIATE_COMPACTION,
         /// The same, but after two seconds if a node that is behind still needs the entries.
         DELAYED_COMPACTION,
-        /// A disk that reports late does not stop its node before the scenario is over.
+        /// A disk that reports late does not silence its node before the scenario is over.
         LONG_DISK_TIMEOUT,
         /// The leader replaces a voter that is silent for a second.
         DEAD_VOTER_REPLACEMENT,

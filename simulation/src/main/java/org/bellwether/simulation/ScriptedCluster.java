@@ -169,12 +169,10 @@ final class ScriptedCluster {
 
     /// Keeps the tables of a node from becoming durable, and so its log from being compacted.
     void hangTables(int node, long nanos) {
-        node(node).allowDiskTimeout();
         node(node).disks().tables().hangUntil(world.now() + nanos);
     }
 
     void hangLog(int node, long nanos) {
-        node(node).allowDiskTimeout();
         node(node).disks().log().hangUntil(world.now() + nanos);
     }
 

@@ -116,7 +116,6 @@ final class SnapshotScenarios {
         long end = cluster.raft(follower).last().index();
         int replacing = cluster.awaitLeaderBut(old);
         // The follower's disk syncs the new term after these entries, and reports it late.
-        cluster.node(follower).allowDiskTimeout();
         cluster.node(follower).disks().log().reportLate(cluster.world.now() + 4 * STEP_MAX);
         cluster.isolate(old);
         cluster.await("the follower is in the new term",

@@ -57,20 +57,23 @@ class WaitBoundsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void diskThatStallsUntilTheExitRepeatsOnlyJobsInFlight(boolean onLeader) {
+    void diskThatStallsBeyondItsTimeoutStopsNoNodeAndRepeatsOnlyJobsInFlight(boolean onLeader) {
         play(run -> {
             var cluster = run.cluster;
             run.clients.stop();
             var jobs = Objects.requireNonNull(cluster.clients.jobs());
             jobs.prefer(cluster.node(run.victim(onLeader)));
-            // A worker that leaves after a failure would rightly return its last job.
-            cluster.node(run.victim(onLeader)).onDeath(jobs::stop);
+
             cluster.pass(4 * SECOND);
             long timeout = cluster.config.diskTimeout().toNanos();
             cluster.hangLog(run.victim(onLeader), timeout + 2 * SECOND);
-            cluster.pass(timeout - SECOND);
-            cluster.await(FaultCounts.Kind.HALTS);
+            cluster.pass(timeout + SECOND);
+            // A worker that leaves after a failure would rightly return its last job.
+            jobs.stop();
+            cluster.await("the node serves again",
+                    cluster.node(run.victim(onLeader))::servesClients);
             cluster.pass(6 * SECOND);
+            cluster.expect("the node has waited", cluster.node(run.victim(onLeader)).starts() == 1);
             // Each of five workers has one pop, and one whose confirmation may be on its way.
             int repeated = jobs.repeatedPops();
             cluster.expect("at most 10 pops are repeated, not " + repeated, repeated <= 10);

@@ -52,7 +52,7 @@ final class DiskWatch {
     }
 
     /// Whether the disk makes the node unready. A node that still serves gets half of the time
-    /// after which it stops, and load balancers get the other half to move its clients.
+    /// after which it counts as down, and load balancers get the other half to move its clients.
     boolean isStalled(long nowNanos) {
         return blocksEntries() || !logWriter.isFull()
                 && logWriter.unsyncedNanos(nowNanos) >= config.diskTimeout().toNanos() / 2;

@@ -208,15 +208,18 @@ final class EntryApplier {
     /// full disk, a sync may wait for a compaction, so the flush before that must need no sync.
     private boolean awaitsSync(Entry entry) {
         if (unsynced.isSynced(entry.index())) return false;
-        return logWriter.isNearlyFull() || maintenance.divergence().isReapplying()
+        return logWriter.isNearlyFull() || maintenance.repair().skipsEntries()
                 || entry.kind() == Entry.Kind.COMMANDS && Payload.isUpgrade(entry.payload());
     }
 
     private boolean applyDelivered(Entry entry) {
         // A snapshot already contains the entry, and Raft has not learned of the snapshot yet.
         if (entry.index() <= storage.appliedIndex()) return true;
-        // After a repair has installed an older snapshot, the entry is applied later, from the log.
-        return maintenance.divergence().isReapplying() || apply(entry);
+        if (!maintenance.repair().skipsEntries()) return apply(entry);
+        // A repair applies the entry later, from the log. Members, users and CAs cannot wait for that.
+        if (entry.kind() == Entry.Kind.MEMBERSHIP)
+            cluster.applyMembership(entry, isNew(entry.position()));
+        return true;
     }
 
     /// Applies one entry, or as much of it as fits into this turn.

@@ -23,6 +23,7 @@ import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.shutdown.GracefulShutdown;
 import org.bellwether.raft.Raft;
+import org.bellwether.storage.TableDamage;
 import org.jspecify.annotations.Nullable;
 
 /// One node of the cluster, and its life cycle. All of its parts run on one [Loop], where nothing
@@ -96,6 +97,7 @@ public final class Node {
         wiring.logWriter.start(space, driver);
         parts.transport().start(wiring.newReceiver(driver));
         wiring.cluster.follow(driver.raft().membership());
+        wiring.maintenance.repair().start();
         new NodeTicker(parts, wiring, driver).start();
         started.run();
     }
@@ -192,6 +194,7 @@ public final class Node {
     void halt(Throwable why) {
         if (isClosed()) return;
         try {
+            wiring.maintenance.repair().halting(why);
             // Other messages may name files, which clients should not see.
             stop("the node has stopped: "
                     + (why instanceof RemovedException ? why.getMessage() : "its log says why"));
@@ -225,8 +228,8 @@ public final class Node {
     }
 
     private @Nullable String whyNotReadyWhileRunning() {
-        var suspicion = wiring.maintenance.divergence().suspicion();
-        if (suspicion != null) return suspicion;
+        var untrusted = wiring.maintenance.repair().whyUntrusted();
+        if (untrusted != null) return untrusted;
         if (wiring.disk.isStalled(wiring.loop.nanoTime())) return "the node's disk does not answer";
         var listed = wiring.cluster.appliedMembership().find(parts.settings().self());
         return listed != null && parts.replaceable().voters().awaitsVote(listed)
@@ -327,6 +330,11 @@ public final class Node {
     /// Returns how many writes of this node's clients have ended as *unknown*.
     public long unknownOutcomes(UnknownOutcomes.Cause cause) {
         return wiring.unknown.count(cause);
+    }
+
+    /// Returns the damage of this node's tables until it is repaired, or null.
+    public @Nullable TableDamage tableDamage() {
+        return wiring.maintenance.repair().damage();
     }
 
     /// Returns the number of peers to which this node is sending a snapshot.

@@ -13,8 +13,8 @@ import org.bellwether.transport.Transport;
 /// log in a folder, and sockets. The simulation uses the same log on a faulty disk, virtual time
 /// and a faulty network.
 ///
-/// @param onHalt      called once, on the loop, when the node had to stop: a failed or hanging
-///                    disk, damaged data, or a broken invariant. The node sends nothing more, and
+/// @param onHalt      called once, on the loop, when the node had to stop: a failed disk,
+///                    damaged data, or a broken invariant. The node sends nothing more, and
 ///                    the process should end
 /// @param wrongTables keeps tables that turned out to be wrong
 /// @param legacy      takes writes under the rules up to version 4

@@ -107,6 +107,10 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         return context.raft() != null;
     }
 
+    private boolean acceptsRequests() {
+        return isRunning() && !context.lacksTables();
+    }
+
     private Raft raft() {
         return Objects.requireNonNull(context.raft(), "the node is not running");
     }
@@ -118,6 +122,10 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
         timer.wake();
+        if (context.lacksTables()) {
+            reply.accept(context.notReady());
+            return;
+        }
         if (isRunning() && !shutdown.refusesWrites() && manyParts.takes(command, reply)) {
             manyParts.add(command, ack, deadlines.nanosAfter(timeout), reply);
             return;
@@ -171,7 +179,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         timer.wake();
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
-        } else if (!isRunning()) {
+        } else if (!acceptsRequests()) {
             reply.accept(context.notReady());
         } else {
             try {
@@ -187,7 +195,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public Wait await(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
         timer.wake();
-        if (isRunning() && !shutdown.refusesWrites())
+        if (acceptsRequests() && !shutdown.refusesWrites())
             return waits.add(call, consistency, reply);
         reply.accept(context.notReady());
         return Wait.ENDED;
@@ -322,7 +330,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,
             Consumer<String> refused) {
-        if (isRunning()) {
+        if (acceptsRequests()) {
             maintenance.compare(index, timeout, opened, refused);
         } else {
             refused.accept(context.notReady().what());

@@ -144,11 +144,8 @@ final class NodeTicker {
 
     private void heartbeat() {
         long now = wiring.loop.nanoTime();
-        var diskTimeout = config.diskTimeout();
-        if (wiring.logWriter.hasHungFor(diskTimeout, now)) {
-            throw new IllegalStateException(
-                    "the disk has not answered for " + diskTimeout.toSeconds() + " s");
-        }
+        driver.onDiskChecked(wiring.logWriter.hasHungFor(config.diskTimeout(), now));
+
         wiring.disk.onHeartbeat(raft, now);
         // A proxy cuts the connections to a node that is not ready, with the jobs that they carry.
         if (wiring.disk.isStalled(now)) wiring.redelivery.failures().noteOwnFailure();

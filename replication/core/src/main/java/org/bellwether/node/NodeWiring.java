@@ -21,6 +21,7 @@ import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.checksums.RepairParts;
+import org.bellwether.node.checksums.TableRepair;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
@@ -58,6 +59,7 @@ import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestPart;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.TableDamage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
@@ -144,7 +146,7 @@ final class NodeWiring {
         this.maintenance = new StateMaintenance(settings, platform, local, transport, logWriter,
                 unsynced,
                 new RepairParts(replaceable.checksumQuorum(), parts.wrongTables(), logApplier),
-                context, events, cycles::storageSuspected, cycles::snapshotInstalled);
+                context, events, cycles, cycles::snapshotInstalled);
         this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context,
                 maintenance);
         this.cluster = new ClusterMonitor(settings, loop, local.storage(), transport, context,
@@ -234,7 +236,7 @@ final class NodeWiring {
     }
 
     /// The calls from one part to a part that depends on it. No constructor may make them.
-    private final class Cycles implements LeaderReads {
+    private final class Cycles implements LeaderReads, TableRepair.Owner {
         /// Three parts make requests of their own, which need the checks of a client's request:
         /// uploads write their pieces, watches turn the history on, and blocking calls read.
         NodeStore store() {
@@ -251,10 +253,15 @@ final class NodeWiring {
             messages.lost();
         }
 
-        /// A node answers nothing from a storage whose checksum is in doubt.
-        void storageSuspected() {
+        @Override
+        public void tablesSuspected() {
             writes.abandonAppended();
             reads.answerAll(context.notReady());
+        }
+
+        @Override
+        public void tablesReverted() {
+            writes.abandonAppended();
         }
 
         /// The report on job queues shows how many consumers are blocked on each.
@@ -293,7 +300,8 @@ final class NodeWiring {
 
         @Override
         public Limits writeLimits() {
-            return executesOnLeader() ? heaps.writeLimits() : settings.limits();
+            // A leader without tables must keep the writes of other nodes for its successor.
+            return executesOnLeader() || lacksTables() ? heaps.writeLimits() : settings.limits();
         }
 
         @Override
@@ -358,7 +366,22 @@ final class NodeWiring {
 
         @Override
         public boolean tablesAreTrusted() {
-            return maintenance.divergence().suspicion() == null;
+            return maintenance.repair().whyUntrusted() == null;
+        }
+
+        @Override
+        public boolean tablesAreCatchingUp() {
+            return maintenance.repair().isReapplying();
+        }
+
+        @Override
+        public boolean lacksTables() {
+            return maintenance.repair().lacksTables();
+        }
+
+        @Override
+        public void tablesDamaged(TableDamage damage) {
+            maintenance.repair().damaged(damage);
         }
 
         @Override

@@ -69,7 +69,7 @@ final class QuorumProgress {
     private boolean reachesLeader(Raft raft) {
         var leader = raft.leader();
         return leader != null && (raft.leads() || parts.transport().isLinked(leader))
-                && node.context.tablesAreTrusted();
+                && (node.context.tablesAreTrusted() || node.context.tablesAreCatchingUp());
     }
 
     private boolean isWorking(Raft raft, long applied, boolean isConfirmed) {

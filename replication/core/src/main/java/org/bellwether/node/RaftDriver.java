@@ -31,6 +31,8 @@ import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Connects [Raft], which does no I/O, with the disk, the network and the storage. [#handle] gives
 /// it an event, and [#perform] carries out the [Effects] that it returns.
@@ -39,6 +41,7 @@ import org.bellwether.transport.Transport;
 /// In [#endTurn], the waiting writes go into the log or to the leader, the linearizable reads share
 /// one confirmation of the commit index, and all messages leave together.
 final class RaftDriver implements LogWriter.Owner {
+    private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
     /// The number of heartbeat intervals for which [#reportAndHalt] waits for a link to the leader.
     private static final int LINK_WAITS_MAX = 10;
 
@@ -70,6 +73,8 @@ final class RaftDriver implements LogWriter.Owner {
     private boolean hasRoomToLead = true;
     /// Is set once the leader turns out to lack committed entries. Raft then gets no more events.
     private boolean isHalting;
+    /// See [#onDiskChecked].
+    private boolean isSilent;
 
     private record ReceivedAppend(NodeId from, Message append) {}
 
@@ -186,7 +191,8 @@ final class RaftDriver implements LogWriter.Owner {
     }
 
     private boolean acceptsEntries() {
-        return raft.acceptsProposals() && !storage.isCongested();
+        return raft.acceptsProposals() && !storage.isCongested()
+                && !maintenance.repair().skipsEntries();
     }
 
     private void perform(Effects effects) {
@@ -222,6 +228,7 @@ final class RaftDriver implements LogWriter.Owner {
     /// follower's log. An append for which there is no room is dropped, and the leader sends it
     /// again.
     void received(NodeId from, Message message) {
+        if (isSilent) return;
         boolean hasEntries = message instanceof Message.Append append
                 && !append.entries().isEmpty();
         if (!hasEntries || postponed.isEmpty() && !isBehind()) {
@@ -267,6 +274,17 @@ final class RaftDriver implements LogWriter.Owner {
         }
     }
 
+    /// A node waits for a disk that has hung for the disk timeout, but exchanges no Raft messages
+    /// meanwhile. So no promises pile up behind the sync, and the leader counts the node as down.
+    void onDiskChecked(boolean hasTimedOut) {
+        if (hasTimedOut == isSilent) return;
+        isSilent = hasTimedOut;
+        if (hasTimedOut)
+            log.error("the disk does not answer; the node waits for it, and counts as down");
+        else
+            log.info("the disk answers again");
+    }
+
     void onTick() {
         if (logWriter.hasRoomToLead() != hasRoomToLead) {
             hasRoomToLead = !hasRoomToLead;
@@ -287,12 +305,14 @@ final class RaftDriver implements LogWriter.Owner {
 
     @Override
     public void synced(Synced synced, List<Envelope> promises) {
+        onDiskChecked(false);
         release(promises);
         handle(new Event.DiskSynced(synced));
     }
 
     @Override
     public void release(List<Envelope> messages) {
+        if (isSilent) return;
         for (var envelope : messages)
             context.send(envelope.to(),
                     new PeerMessage.Consensus(withAppliedIndex(envelope.message())));

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.Member;
@@ -33,10 +34,14 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.transport.DuplicateProbe;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The data folder of a running node: locked by this process, with the log open, and with the
 /// thread that alone uses the log.
 public final class NodeFolder implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(NodeFolder.class);
+
     private static final long CLOSING_SECONDS = 3;
     private static final int READ_BYTES = 1 << 20;
     private static final int FORMER_ADDRESSES_MAX = 3;
@@ -76,7 +81,10 @@ public final class NodeFolder implements AutoCloseable {
                 listed);
         this.formerAddresses = formerAddresses(history, self());
         TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
-        this.tables = tables(dir, config);
+        boolean hasPeers = Stream.concat(latestMembership.members().stream(),
+                listed.contacts().stream())
+                .anyMatch(member -> !member.id().equals(identity.node()));
+        this.tables = new TablesAtStart(config, recovered, hasPeers).open();
         this.disk = newThread("disk");
         this.background = newThread("background");
     }
@@ -108,7 +116,7 @@ public final class NodeFolder implements AutoCloseable {
                     removed.getMessage() + RecoveryAdvice.afterRemoval(removed, dir),
                     removed);
         }
-        var kept = storedJoinRecord(dir, identity);
+        var kept = storedJoinRecord(dir, identity, !history.isEmpty());
         if (!history.isEmpty())
             return new JoinRecord(history.getFirst(), latest.members(), security(recovered, kept));
         if (kept != null)
@@ -155,25 +163,19 @@ public final class NodeFolder implements AutoCloseable {
                 seat.contacts(), seat.security());
     }
 
-    private static @Nullable JoinRecord storedJoinRecord(Path dir, Identity identity)
-            throws StartException {
+    /// @param isListed whether the log lists this node, and so has all that the file has
+    private static @Nullable JoinRecord storedJoinRecord(Path dir, Identity identity,
+            boolean isListed) throws StartException {
         try {
             return new JoinFiles(dir).read(identity);
         } catch (IOException | IllegalArgumentException broken) {
+            if (isListed) {
+                logger.warn("ignoring a file that this node no longer needs: {}",
+                        broken.getMessage());
+                return null;
+            }
             throw new StartException("cannot start from " + dir + ": " + broken.getMessage(),
                     broken);
-        }
-    }
-
-    private static Tables tables(Path dir, ServerConfig config) throws StartException {
-        try {
-            return Tables.open(dir.resolve(Tables.FOLDER), config.storage(),
-                    config.rocksDb());
-        } catch (StartException refused) {
-            if (refused.getCause() == null) throw refused;
-            throw new StartException(
-                    refused.getMessage() + RecoveryAdvice.afterFailedStart(refused.getCause()),
-                    refused.getCause());
         }
     }
 
@@ -191,10 +193,10 @@ public final class NodeFolder implements AutoCloseable {
                 recovered = log.open();
             }
             DataFolder.warnAboutTornTail(folder, log);
+            var node = new NodeFolder(config, folder, identity, log, recovered);
             NewLogFolder.deleteLeftover(dir);
             TablesCopy.deleteLeftover(dir);
             RemovedFolder.deleteLeftover(dir);
-            var node = new NodeFolder(config, folder, identity, log, recovered);
             DataFolder.writePid(dir);
             new JoinFiles(dir).deleteNonce();
             return node;
@@ -245,14 +247,14 @@ public final class NodeFolder implements AutoCloseable {
         return found;
     }
 
-    /// Writes the file that names the cluster of the tables, if there is none. Called after the
+    /// Writes the file that names the cluster of the tables, unless it is intact. Called after the
     /// tables were found to match the log.
     ///
     /// @throws IOException if the file cannot be written, for example on a full disk; the next
     ///                     start tries again
     public void writeTablesOwner() throws IOException {
         var folder = dir.resolve(Tables.FOLDER);
-        if (TablesOwner.read(folder) == null) TablesOwner.write(folder, identity.cluster());
+        if (TablesOwner.readIfIntact(folder) == null) TablesOwner.write(folder, identity.cluster());
     }
 
     /// Returns the settings for the node's first certificate; null if the cluster is open.

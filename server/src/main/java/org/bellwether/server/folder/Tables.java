@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.bellwether.disk.Disk;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.server.config.StartException;
@@ -35,21 +37,23 @@ public record Tables(Storage storage, @Nullable FolderDisk disk) implements Auto
             refuseOther(folder, kind);
             return switch (kind) {
                 case ROCKSDB -> new Tables(RocksStorage.open(folder, config), null);
-                case MEMORY -> {
-                    var disk = new FolderDisk(folder);
-                    try {
-                        yield new Tables(
-                                new MemoryStorage(disk, MemoryBudget.ofProcess().heapBytes()),
-                                disk);
-                    } catch (StorageException refused) {
-                        disk.close();
-                        throw refused;
-                    }
-                }
+                case MEMORY -> inMemory(folder,
+                        disk -> new MemoryStorage(disk, MemoryBudget.ofProcess().heapBytes()));
+
             };
         } catch (StorageException | IOException refused) {
             throw new StartException("cannot open the storage engine in " + folder + ": "
                     + refused.getMessage(), refused);
+        }
+    }
+
+    static Tables inMemory(Path folder, Function<Disk, MemoryStorage> open) throws IOException {
+        var disk = new FolderDisk(folder);
+        try {
+            return new Tables(open.apply(disk), disk);
+        } catch (RuntimeException refused) {
+            disk.close();
+            throw refused;
         }
     }
 
@@ -69,7 +73,7 @@ public record Tables(Storage storage, @Nullable FolderDisk disk) implements Auto
         }
     }
 
-    private static void refuseOther(Path folder, StorageKind kind)
+    static void refuseOther(Path folder, StorageKind kind)
             throws StartException, IOException {
         var found = kindOf(folder);
         if (found != null && found != kind) {

@@ -42,9 +42,21 @@ public final class TablesOwner {
         } catch (CharacterCodingException notAscii) {
             // The file is damaged; see below.
         }
-        throw new IOException("file '" + NAME + "' in " + tables
-                + ", which names the cluster of the data, is corrupt, or from a later release; "
-                + "if the data is this node's, remove it");
+        throw new IOException("file '" + NAME + "' in " + tables + ", which names the cluster of"
+                + " the data, is corrupt, or from a later release; the next start writes it again");
+    }
+
+    /// Like [#read], but a damaged file counts as a missing one.
+    static @Nullable ClusterId readIfIntact(Path tables) {
+        try {
+            return read(tables);
+        } catch (IOException damaged) {
+            return null;
+        }
+    }
+
+    static boolean exists(Path tables) {
+        return Files.exists(tables.resolve(NAME));
     }
 
     /// The file is durable when this returns.
@@ -54,13 +66,8 @@ public final class TablesOwner {
 
     /// @throws StartException if the tables belong to another cluster
     public static void requireCluster(Path tables, ClusterId ours) throws StartException {
-        ClusterId theirs;
-        try {
-            theirs = read(tables);
-        } catch (IOException unknown) {
-            throw new StartException("cannot open the storage engine: " + unknown.getMessage(),
-                    unknown);
-        }
+        var theirs = readIfIntact(tables);
+
         if (theirs != null && !theirs.equals(ours)) {
             throw new StartException("the data in " + tables + " belongs to cluster " + theirs
                     + ", but the log belongs to cluster " + ours

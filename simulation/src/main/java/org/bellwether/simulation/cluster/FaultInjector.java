@@ -181,11 +181,9 @@ public final class FaultInjector {
             }
             case FAIL_SYNC -> {
                 logOrTables(victim).failSync(chance.below(10));
-                victim.allowDiskTimeout();
             }
             case FAIL_WRITE -> {
                 logOrTables(victim).failWrite(chance.below(10));
-                victim.allowDiskTimeout();
             }
             case HANG_DISK -> hangDisks(victim);
             case SLOW_DISK -> slowDisks(victim);
@@ -232,7 +230,6 @@ public final class FaultInjector {
                     + chance.between(World.SECOND, 10 * World.SECOND), () -> over);
             case REPORT_LATE -> {
                 world.counts().count(FaultCounts.Kind.LATE_REPORTS);
-                victim.allowDiskTimeout();
                 logOrTables(victim).reportLate(
                         world.now() + chance.between(20 * World.MILLI, 3 * World.SECOND));
             }
@@ -347,7 +344,6 @@ public final class FaultInjector {
 
     private void hangDisks(SimulatedNode victim) {
         world.counts().count(FaultCounts.Kind.HANGING_DISKS);
-        victim.allowDiskTimeout();
         long nanos = chance.between(100 * World.MILLI, 4 * World.SECOND);
         someDisks(victim).forEach(disk -> disk.hangUntil(world.now() + nanos));
         sometimesBlackOut(nanos, FaultCounts.Kind.BLACKOUTS_IN_DISK_FAULT);
@@ -355,7 +351,6 @@ public final class FaultInjector {
 
     private void slowDisks(SimulatedNode victim) {
         world.counts().count(FaultCounts.Kind.SLOW_DISKS);
-        victim.allowDiskTimeout();
         long nanos = chance.between(100 * World.MILLI, 4 * World.SECOND);
         for (var disk : someDisks(victim)) {
             disk.delay(someDelay());

@@ -324,8 +324,7 @@ public final class SimulatedNode {
         }
     }
 
-    /// The node stopped itself. This is allowed after a disk failure, or if its disk did not answer
-    /// in time.
+    /// The node stopped itself. This is allowed after a disk failure.
     private void halted(Throwable why) {
         var world = environment.world();
         world.note(index, "halts", why, 0);
@@ -336,14 +335,12 @@ public final class SimulatedNode {
             world.after(0, () -> crash(false));
             return;
         }
-        boolean impatient = running != null && running.mayTimeOut
-                && String.valueOf(why.getMessage()).contains("has not answered");
         // A log restart needs a new file at once, and a start may have to write the log's end again.
         // No other operation may fail because of a full disk.
         boolean noRoom = disks.log().threwWhileFull(why)
                 && Arrays.stream(why.getStackTrace()).map(StackTraceElement::getMethodName)
                         .anyMatch(Set.of("restart", "open")::contains);
-        boolean isExcused = disks.haveFailed() || impatient || noRoom;
+        boolean isExcused = disks.haveFailed() || noRoom;
         if (!isExcused || why instanceof BrokenInvariantException)
             world.violated("n" + (index + 1) + " stopped without a reason: "
                     + FailureText.describe(why));
@@ -396,7 +393,6 @@ public final class SimulatedNode {
 
     public void stopFor(long nanos) {
         if (running == null) return;
-        running.mayTimeOut = true;
         running.loop.stopUntil(environment.world().now() + nanos);
     }
 
@@ -415,12 +411,6 @@ public final class SimulatedNode {
 
     public void jumpClock(long nanos) {
         clock.jump(nanos);
-        allowDiskTimeout();
-    }
-
-    /// From now on, this process may rightly stop because of a disk timeout.
-    public void allowDiskTimeout() {
-        if (running != null) running.mayTimeOut = true;
     }
 
     public boolean isStopped() {

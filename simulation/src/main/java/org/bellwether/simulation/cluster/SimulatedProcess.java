@@ -37,8 +37,6 @@ final class SimulatedProcess {
     final SlowStorage storage;
     final CorruptibleStorage corruptible;
     final Node node;
-    /// Whether a fault was injected that may rightly cause a timeout of its disk.
-    boolean mayTimeOut;
     /// How often its tables were replaced, or were found to be wrong.
     long tableReplacements;
 

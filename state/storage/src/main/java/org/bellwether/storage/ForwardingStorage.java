@@ -169,4 +169,14 @@ public class ForwardingStorage implements Storage {
     public void close() {
         real.close();
     }
+
+    @Override
+    public @Nullable TableDamage damageAtStart() {
+        return real.damageAtStart();
+    }
+
+    @Override
+    public void noteDamage(TableDamage damage) {
+        real.noteDamage(damage);
+    }
 }

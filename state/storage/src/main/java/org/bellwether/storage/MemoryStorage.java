@@ -25,6 +25,7 @@ public final class MemoryStorage implements Storage {
     private final HeapShare share;
     private final int chunksMax;
     private final SyncedLog log = new SyncedLog();
+    private final @Nullable TableDamage damageAtStart;
     private MemoryRows rows;
     private Expiries expiries = new Expiries();
     private @Nullable LargeCommit settling;
@@ -50,11 +51,17 @@ public final class MemoryStorage implements Storage {
 
     /// @param chunksMax limit for chunks of 16 KiB, which hold keys and short values
     MemoryStorage(@Nullable Disk disk, HeapShare share, int chunksMax) {
+        this(disk, share, chunksMax, null);
+    }
+
+    private MemoryStorage(@Nullable Disk disk, HeapShare share, int chunksMax,
+            @Nullable TableDamage damage) {
+        this.damageAtStart = damage;
         this.file = disk == null ? null : new TableFile(disk);
         this.share = share;
         this.chunksMax = chunksMax;
         this.rows = new MemoryRows(chunksMax);
-        if (file != null) load(file);
+        if (file != null && damage == null) load(file);
     }
 
     /// Loads the saved tables. This reads all rows and blocks.
@@ -70,6 +77,18 @@ public final class MemoryStorage implements Storage {
     /// @throws StorageException if the saved tables are damaged, cannot be read or do not fit into the heap
     public MemoryStorage(Disk disk, long heapBytes) {
         this(disk, HeapShare.of(heapBytes), MemoryRecords.CHUNKS_MAX);
+    }
+
+    /// Creates a [placeholder][#damageAtStart] for saved tables that cannot be used.
+    ///
+    /// @param heapBytes size of the heap
+    public static MemoryStorage placeholder(Disk disk, long heapBytes, TableDamage damage) {
+        return new MemoryStorage(disk, HeapShare.of(heapBytes), MemoryRecords.CHUNKS_MAX, damage);
+    }
+
+    @Override
+    public @Nullable TableDamage damageAtStart() {
+        return damageAtStart;
     }
 
     private void load(TableFile from) {
@@ -304,7 +323,7 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public long flush(View now) {
-        if (file == null) return 0;
+        if (file == null || damageAtStart != null && now.appliedIndex() == 0) return 0;
         var own = now instanceof OverlayView overlay ? overlay.below() : now;
         if (!(own instanceof MemoryView view)) {
             throw new IllegalStateException("this view belongs to another storage");

@@ -1,6 +1,7 @@
 package org.bellwether.storage;
 
 import org.bellwether.api.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// The tables of the state machine: a map from keys to values with their history, and the index of the last applied
 /// entry. The owner opens and closes them. Others get only the part that they need: [RowStorage] for single rows, or
@@ -14,6 +15,21 @@ public interface Storage extends RowStorage, SnapshotStorage, AutoCloseable {
     /// applied index may decrease. The next [#flush] makes the change durable. This method blocks; call it only while
     /// no node uses the storage.
     void rebase(CommitMetadata metadata, Bytes origin);
+
+    /// Returns the damage that was known when the storage was opened, or null. Unless it [allows
+    /// serving][TableDamage#allowsServing], the storage is an empty *placeholder* beside the damaged
+    /// tables. A placeholder is never made durable, and the first flush of an installed state
+    /// deletes the damaged tables.
+    default @Nullable TableDamage damageAtStart() {
+        return null;
+    }
+
+    /// Notes durably that the current state is damaged, so that the next start verifies it. The note
+    /// goes with that state. A storage that verifies all rows at each start needs none. This method
+    /// blocks, and can be called on any thread.
+    ///
+    /// @throws StorageException if the note cannot be written
+    default void noteDamage(TableDamage damage) {}
 
     /// Closes the storage without a flush, and without waiting for views or a flush that still read; the last of them
     /// closes the files. [#metadata] can still be called. Closing twice has no effect.

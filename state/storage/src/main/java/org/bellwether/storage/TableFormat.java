@@ -55,6 +55,7 @@ public final class TableFormat {
         private static final Slice END = new Slice(new byte[0], Bytes.EMPTY, 0, null);
 
         private final View tables;
+        private final View.Visitor visitor;
         private @Nullable Head head;
         private @Nullable Bytes from = Bytes.EMPTY;
         /// The rows of the last block, and how much of their large value was returned.
@@ -63,6 +64,12 @@ public final class TableFormat {
         private boolean isComplete;
 
         public Encoder(Head head, View tables) {
+            this(head, tables, (_, _) -> true);
+        }
+
+        /// @param visitor gets each row once; its return value is ignored
+        public Encoder(Head head, View tables, View.Visitor visitor) {
+            this.visitor = visitor;
             this.head = head;
             this.tables = tables;
         }
@@ -80,7 +87,7 @@ public final class TableFormat {
                 return part;
             }
             while (from != null) {
-                var slice = Slice.read(tables, from, BLOCK_BYTES, (_, _) -> true);
+                var slice = Slice.read(tables, from, BLOCK_BYTES, visitor);
                 from = slice.next();
                 if (slice.keys() > 0) return begin(slice);
             }

@@ -7,7 +7,8 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.storage.StorageCongestedException;
-import org.bellwether.storage.StorageException;
+import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.TableDamage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +27,20 @@ public final class BackgroundThread {
         this.context = context;
     }
 
+    /// Runs a task on this node's tables. Damage that it meets starts their repair.
+    ///
     /// @param task   may block
     /// @param failed called on the loop instead of `done`
     public <T> void run(Callable<T> task, Consumer<T> done, Consumer<Exception> failed) {
+        build(task, done, failure -> {
+            if (failure instanceof StorageDamagedException damaged)
+                context.tablesDamaged(TableDamage.badBlock(damaged));
+            failed.accept(failure);
+        });
+    }
+
+    /// Like [#run], for a task that builds new tables, whose damage says nothing about the present ones.
+    public <T> void build(Callable<T> task, Consumer<T> done, Consumer<Exception> failed) {
         thread.execute(() -> {
             try {
                 var result = task.call();
@@ -41,21 +53,18 @@ public final class BackgroundThread {
         });
     }
 
-    /// Like [#run], for tasks that read this node's tables for a client. If the tables cannot be
-    /// read, the client is told first, and then the node stops, unless its tables are being
-    /// replaced anyway.
+    /// Like [#run], for tasks that read this node's tables for a client.
     ///
     /// @param failed told a reason for the client, which names no file
     public <T> void read(Callable<T> task, Consumer<T> done, Consumer<String> failed) {
         run(task, done, failure -> {
-            boolean isCongestion = failure instanceof StorageCongestedException;
-            if (!isCongestion)
+            if (!(failure instanceof StorageCongestedException))
                 log.warn("cannot read the stored data for a client: {}", failure.toString());
-            failed.accept("the keys could not be read" + (isCongestion
-                    ? ", because too many writes are pending"
-                    : "; the node's log says why"));
-            boolean isDamage = failure instanceof StorageException && !isCongestion;
-            if (isDamage && context.tablesAreTrusted()) context.fail(failure);
+            failed.accept("the keys could not be read" + switch (failure) {
+                case StorageCongestedException _ -> ", because too many writes are pending";
+                case StorageDamagedException _ -> ", because this node's data is corrupt";
+                default -> "; the node's log says why";
+            });
         });
     }
 

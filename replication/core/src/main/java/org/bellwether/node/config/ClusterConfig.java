@@ -10,7 +10,7 @@ import org.bellwether.raft.RaftConfig;
 /// @param heartbeat       interval between heartbeats of a leader
 /// @param electionTimeout a voter that hears no leader campaigns within two times this
 /// @param hintMax         a voter whose link to the leader closed campaigns within this (ADR 2)
-/// @param diskTimeout     a node stops if its disk does not answer for this long
+/// @param diskTimeout     a node counts as down while its disk has not answered for this long
 /// @param deadAfter       the leader replaces a voter that was silent for this long, if a learner
 ///                        has caught up; zero for never
 /// @param offerTimeout    blocking calls wait this long for the node of an older call (ADR 17)

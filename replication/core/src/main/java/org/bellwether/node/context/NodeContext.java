@@ -12,6 +12,7 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.TableDamage;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +51,18 @@ public interface NodeContext {
     /// Returns the last membership entry that this node has applied.
     Entry appliedMembership();
 
-    /// Returns false while the node suspects that its storage differs from that of its peers.
+    /// Returns false while the node's tables may be wrong, or are behind after a repair.
     boolean tablesAreTrusted();
+
+    /// Returns whether the tables are untrusted only until the log has been applied again.
+    boolean tablesAreCatchingUp();
+
+    /// Returns whether the node has started without its tables, and has no others yet. It knows
+    /// neither the cluster's version nor its settings then.
+    boolean lacksTables();
+
+    /// Reports damage that has left no work half done, and so does not stop the node.
+    void tablesDamaged(TableDamage damage);
 
     /// See [org.bellwether.api.KeyValueStore#writeLimits].
     Limits writeLimits();

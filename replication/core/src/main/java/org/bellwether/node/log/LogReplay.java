@@ -30,9 +30,10 @@ public final class LogReplay {
     /// right after it had installed the snapshot. Otherwise returns null.
     ///
     /// @throws MismatchedTablesException if the tables belong to another cluster
-    static @Nullable SnapshotHead snapshotAheadOf(Recovered recovered, Storage storage) {
-        if (storage.origin().equals(Bytes.EMPTY)) return null;
-        var origin = SnapshotHead.decode(storage.origin());
+    static @Nullable SnapshotHead snapshotAheadOf(Recovered recovered, Bytes encodedOrigin) {
+        if (encodedOrigin.equals(Bytes.EMPTY)) return null;
+        var origin = SnapshotHead.decode(encodedOrigin);
+
         var ours = clusterOf(recovered.memberships().getFirst());
         var theirs = clusterOf(origin.membership());
         if (!ours.equals(theirs)) {
@@ -50,23 +51,34 @@ public final class LogReplay {
 
     /// @throws MismatchedTablesException if the log begins after the last entry that the tables
     ///         have applied
-    static void requireLogReachesBackTo(Recovered recovered, Storage storage) {
-        if (storage.appliedIndex() < recovered.base().index()) {
+    static void requireLogReachesBackTo(Recovered recovered, long applied) {
+        if (applied < recovered.base().index()) {
             throw new MismatchedTablesException(
-                    "the storage engine has applied entry " + storage.appliedIndex()
+                    "the storage engine has applied entry " + applied
                             + ", but the log begins after " + recovered.base()
-                            + ": the data does not belong to this log");
+                            + ": the data does not belong to this log",
+                    true);
         }
     }
 
     /// @throws MismatchedTablesException if the tables have applied entries that the log does not
     ///         have
-    static void requireLogHolds(Recovered recovered, Storage storage) {
-        if (storage.appliedIndex() > recovered.last().index()) {
+    static void requireLogHolds(Recovered recovered, long applied) {
+        if (applied > recovered.last().index()) {
             throw new MismatchedTablesException(
-                    "the storage engine has applied entry " + storage.appliedIndex()
+                    "the storage engine has applied entry " + applied
                             + ", but the log ends at " + recovered.last());
         }
+    }
+
+    /// Checks what a start would, without opening the tables.
+    ///
+    /// @param origin as in [Storage#origin]
+    /// @throws MismatchedTablesException if the tables do not belong to this log
+    public static void requireMatch(Recovered recovered, long applied, Bytes origin) {
+        if (snapshotAheadOf(recovered, origin) != null) return;
+        requireLogReachesBackTo(recovered, applied);
+        requireLogHolds(recovered, applied);
     }
 
     /// Applies the entries up to `through`, or all. Makes nothing durable. Waits while the storage
@@ -87,8 +99,8 @@ public final class LogReplay {
             Congestion congestion)
             throws IOException {
         var storage = congestion.storage;
-        if (snapshotAheadOf(recovered, storage) != null) return;
-        requireLogReachesBackTo(recovered, storage);
+        if (snapshotAheadOf(recovered, storage.origin()) != null) return;
+        requireLogReachesBackTo(recovered, storage.appliedIndex());
         long end = Math.min(through, recovered.last().index());
         while (storage.appliedIndex() < end) {
             congestion.awaitEnd();

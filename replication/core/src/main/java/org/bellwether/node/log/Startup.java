@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Log and tables are separate, and a crash may leave either of them ahead. If the tables are behind, the
 /// missing entries are applied. If they are ahead, because a snapshot was just installed, the log restarts
-/// at the position of the snapshot.
+/// at the position of the snapshot. A [placeholder][Storage#damageAtStart] gets no entries.
 public final class Startup {
     private static final Logger logger = LoggerFactory.getLogger(Startup.class);
     private static final long WARNING_NANOS = Duration.ofSeconds(10).toNanos();
@@ -62,7 +62,7 @@ public final class Startup {
             throw new IllegalStateException("the directory belongs to cluster "
                     + clusterId + ", but its log to cluster " + cluster);
         }
-        var snapshot = LogReplay.snapshotAheadOf(recovered, storage);
+        var snapshot = LogReplay.snapshotAheadOf(recovered, storage.origin());
         if (snapshot == null) {
             replay(recovered);
             return;
@@ -74,8 +74,13 @@ public final class Startup {
     }
 
     private void replay(Recovered recovered) {
-        LogReplay.requireLogReachesBackTo(recovered, storage);
-        LogReplay.requireLogHolds(recovered, storage);
+        var damage = storage.damageAtStart();
+        if (damage != null && !damage.allowsServing()) {
+            logWriter.run(log::prepare, space -> started.accept(recovered, space));
+            return;
+        }
+        LogReplay.requireLogReachesBackTo(recovered, storage.appliedIndex());
+        LogReplay.requireLogHolds(recovered, storage.appliedIndex());
         var log = recovered.committedThrough(storage.appliedIndex());
         replaying = log;
         warnedNanos = loop.nanoTime();

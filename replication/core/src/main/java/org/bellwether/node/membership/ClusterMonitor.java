@@ -77,9 +77,9 @@ public final class ClusterMonitor {
 
     // Members.
 
-    /// Restores the membership that the tables on the disk have already applied.
+    /// Restores the last membership that is known to be committed.
     public void start(Recovered recovered) {
-        long applied = storage.appliedIndex();
+        long applied = recovered.commitIndex();
         applyMembership(recovered.memberships().stream().filter(entry -> entry.index() <= applied)
                 .reduce((_, later) -> later).orElse(recovered.memberships().getFirst()), false);
     }

@@ -13,8 +13,8 @@ import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.jspecify.annotations.Nullable;
 
-/// Reads that wait for memory for a large value, or for the removal of a key that has just expired.
-/// Later reads of the same connection wait behind them.
+/// Reads that wait for memory for a large value, for the removal of a key that has just expired, or
+/// for the end of a repair. Later reads of the same connection wait behind them.
 final class HeldReads {
     private final Loop loop;
     private final Consumer<PendingRead> resume;

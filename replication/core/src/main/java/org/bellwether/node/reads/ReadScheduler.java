@@ -28,7 +28,9 @@ import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.storage.TableDamage;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads that need no more confirmation, but only a limited amount in one turn of the loop, so that
@@ -45,6 +47,7 @@ final class ReadScheduler {
     private static final int RANGE_BYTES_MIN = 8 * 1024;
     /// A larger result waits while clients hold much memory.
     private static final int SMALL_RESULT_BYTES_MAX = 16 * 1024;
+    private static final Duration REPAIR_RETRY = Duration.ofMillis(10);
     private static final Duration MEMORY_RETRY = Duration.ofMillis(10);
 
     private final RowStorage storage;
@@ -248,6 +251,12 @@ final class ReadScheduler {
 
     private void answer(PendingRead read) {
         if (read.isAnswered() || held.addIfBehind(read)) return;
+        if (context.tablesAreCatchingUp()
+                && read.readCaller() instanceof PatientCaller caller
+                && context.stalledNanos() < caller.patienceNanos()) {
+            held.delay(read, REPAIR_RETRY);
+            return;
+        }
         if (!context.tablesAreTrusted()) {
             read.answer(context.notReady());
             return;
@@ -267,6 +276,8 @@ final class ReadScheduler {
         Outcome page;
         try {
             page = storage.isSlow() ? null : machine.readRange(range, budget);
+        } catch (StorageDamagedException damaged) {
+            page = unreadable(damaged);
         } catch (StorageException broken) {
             read.answer(context.notReady());
             throw broken;
@@ -293,6 +304,9 @@ final class ReadScheduler {
             long beganNanos = loop.nanoTime();
             run = machine.dryRun().run(context.scriptRunner(), code);
             read.onExecuted(0, loop.nanoTime() - beganNanos);
+        } catch (StorageDamagedException damaged) {
+            read.answer(unreadable(damaged));
+            return;
         } catch (StorageException broken) {
             read.answer(context.notReady());
             throw broken;
@@ -351,6 +365,22 @@ final class ReadScheduler {
     /// @param rowsLoaded whether to wait for the disk if rows are missing in memory
     /// @return null if the read would have to wait for the disk
     private @Nullable Outcome lookUp(Read.Plain read, @Nullable ReadCaller caller,
+            boolean rowsLoaded) {
+        try {
+            return lookUpRows(read, caller, rowsLoaded);
+        } catch (StorageDamagedException damaged) {
+            return unreadable(damaged);
+        }
+    }
+
+    /// A read changes nothing, so the node can go on while its tables are replaced.
+    private Outcome unreadable(StorageDamagedException damaged) {
+        context.tablesDamaged(TableDamage.badBlock(damaged));
+        return new Outcome.Overloaded(Outcome.Busy.NOT_READY,
+                "this node's copy of the key is corrupt; use another node");
+    }
+
+    private @Nullable Outcome lookUpRows(Read.Plain read, @Nullable ReadCaller caller,
             boolean rowsLoaded) {
         machine.takeEarliestEnd();
         long before = machine.lookedUpBytes();

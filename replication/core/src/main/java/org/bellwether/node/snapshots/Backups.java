@@ -8,6 +8,9 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.background.BackgroundThread;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.storage.TableChecksum;
+import org.bellwether.storage.TableDamage;
 import org.bellwether.storage.TableFormat;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// The backups that clients are reading from this node.
 public final class Backups {
     private final BackgroundThread background;
+    private final NodeContext context;
     private final List<Reading> open = new ArrayList<>();
+    private long replacements;
 
-    public Backups(BackgroundThread background) {
+    public Backups(BackgroundThread background, NodeContext context) {
+        this.context = context;
         this.background = background;
     }
 
@@ -32,6 +38,11 @@ public final class Backups {
         return reading;
     }
 
+    /// What open backups find from now on says nothing about the tables.
+    public void tablesReplaced() {
+        replacements++;
+    }
+
     public void close() {
         List.copyOf(open).forEach(Reading::close);
     }
@@ -40,13 +51,16 @@ public final class Backups {
         private final KeyView view;
         private final SnapshotHead head;
         private final TableFormat.Encoder encoder;
+        /// Checksum of the rows that were read. Used by the background thread until the end.
+        private final TableChecksum.Sum sum = new TableChecksum.Sum();
+        private final long replacementsAtBegin = replacements;
         private boolean closed;
 
         Reading(KeyView view, SnapshotHead head) {
             this.view = view;
             this.head = head;
             this.encoder = new TableFormat.Encoder(
-                    new TableFormat.Head(head.metadata(), head.encode()), view.rows());
+                    new TableFormat.Head(head.metadata(), head.encode()), view.rows(), sum);
         }
 
         @Override
@@ -62,7 +76,18 @@ public final class Backups {
         @Override
         public void next(Consumer<? super byte @Nullable []> bytes, Consumer<String> failed) {
             background.read(encoder::next, part -> {
-                if (!closed) bytes.accept(part.length == 0 ? null : part);
+                if (closed) return;
+                if (part.length > 0) {
+                    bytes.accept(part);
+                } else if (sum.checksum().equals(head.metadata().checksum())) {
+                    bytes.accept(null);
+                } else {
+                    if (replacements == replacementsAtBegin) {
+                        context.tablesDamaged(
+                                TableDamage.wrongRows(sum.checksum(), head.metadata().checksum()));
+                    }
+                    failed.accept("the backup is invalid, because this node's data is corrupt");
+                }
             }, why -> {
                 if (!closed) failed.accept(why);
             });

@@ -99,7 +99,8 @@ public final class Checkpointer {
             samples.addLast(new Sample(nowNanos, storage.appliedIndex(), bytesApplied));
         while (samples.size() > 1 && isPast(samples.getFirst(), nowNanos))
             olderThanKeepTime = samples.removeFirst().applied;
-        if (!flushing && !installing && nowNanos - retryNanos >= 0 && isFlushDue(nowNanos))
+        if (!flushing && !installing && context.tablesAreTrusted()
+                && nowNanos - retryNanos >= 0 && isFlushDue(nowNanos))
             flush(nowNanos);
         source.advanceHolds(raft, new LogMark(storage.appliedIndex(), bytesApplied));
         if (storage.needsDiskSpace()) source.cancelOutdatedTransfers(raft);

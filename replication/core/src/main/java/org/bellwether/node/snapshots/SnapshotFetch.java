@@ -72,7 +72,7 @@ public final class SnapshotFetch {
         /// installed.
         void refused(NodeId from, String why);
 
-        /// Returns nodes to ask after a transfer has failed.
+        /// Returns the other nodes that are linked.
         List<NodeId> otherSenders();
     }
 
@@ -147,6 +147,12 @@ public final class SnapshotFetch {
         begin(from, true);
     }
 
+    /// Begins to replace damaged tables from any other node, if one is linked.
+    public void repairFromAny() {
+        var senders = owner.otherSenders();
+        if (!senders.isEmpty()) repair(senders.getFirst());
+    }
+
     private void begin(NodeId from, boolean repair) {
         if (current != null || failures > 0 && loop.nanoTime() - retryNanos < 0) return;
         current = new Transfer(senderFor(from), ++transfers, repair, loop.nanoTime());
@@ -205,7 +211,7 @@ public final class SnapshotFetch {
         now.head = begin.head();
         log.debug("receiving a snapshot of {} keys at log position {} from {}",
                 begin.head().metadata().keys(), begin.head().position(), context.nameOf(from));
-        background.run(() -> {
+        background.build(() -> {
             var restore = storage.restore();
             restore.setRulesVersion(begin.head().metadata().version());
             now.restore = restore;
@@ -222,7 +228,7 @@ public final class SnapshotFetch {
         now.hasArrived = slice.last();
         if (now.hasArrived) window.end();
         now.unstored++;
-        background.run(() -> {
+        background.build(() -> {
             now.slices.decode(slice.rows());
             return now;
         }, _ -> {
@@ -260,7 +266,7 @@ public final class SnapshotFetch {
         if (head == null) throw new IllegalStateException("its data arrived before its header");
         now.finishing = true;
         log.debug("the snapshot has arrived; verifying and installing it");
-        background.run(() -> {
+        background.build(() -> {
             var restore = now.restore;
             if (restore == null) throw new IllegalStateException("nothing was restored");
             now.slices.end();
@@ -318,7 +324,13 @@ public final class SnapshotFetch {
     private void failed(Transfer now, Exception failure) {
         if (now.ended) return;
         switch (failure) {
-            case StorageFullException _ -> giveUp(now, "this node has no space for it");
+            case StorageFullException _ -> {
+                if (now.repair) {
+                    log.warn("the repair needs disk space for a second copy of the data");
+                    backOff();
+                }
+                giveUp(now, "this node has no space for it");
+            }
             case StorageDamagedException ours -> {
                 // The sender is not at fault: the data was damaged on this node.
                 log.warn("a received snapshot could not be installed and will be fetched again: {}",
@@ -347,7 +359,7 @@ public final class SnapshotFetch {
         log.debug("abandoning the snapshot from {}: {}", context.nameOf(now.from), why);
         end(now);
         failedSenders.add(now.from);
-        background.run(() -> {
+        background.build(() -> {
             if (now.restore != null) now.restore.close();
             return now;
         }, _ -> {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
@@ -18,7 +17,9 @@ import org.bellwether.node.snapshots.CatchUpHold.LogMark;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SliceEncoder;
 import org.bellwether.storage.SnapshotStorage;
+import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.storage.TableDamage;
 import org.bellwether.storage.View;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
@@ -47,11 +48,14 @@ public final class SnapshotSource {
     private final NodeContext context;
     private final MaintenanceConfig config;
     private final int silentTicksMax;
-    private final Consumer<TableChecksum> damaged;
+
     private final Map<NodeId, OutgoingTransfer> transfers = new TreeMap<>();
     private final Map<NodeId, CatchUpHold> holds = new TreeMap<>();
     /// The earliest time for the next slice of any transfer.
     private long nextSliceNanos;
+    /// Whether a transfer has met damage, as each further one would. Damage that other readers have
+    /// met may be in a part of the files that a snapshot does not need.
+    private boolean hasMetDamage;
 
     /// The transfer to one peer.
     private final class OutgoingTransfer {
@@ -93,17 +97,15 @@ public final class SnapshotSource {
         }
     }
 
-    /// @param damaged told the checksum of this node's rows if it is not the one of its metadata
     public SnapshotSource(SnapshotStorage storage, Loop loop, BackgroundThread background,
-            NodeContext context, MaintenanceConfig config, ClusterConfig cluster,
-            Consumer<TableChecksum> damaged) {
+            NodeContext context, MaintenanceConfig config, ClusterConfig cluster) {
         this.storage = storage;
         this.loop = loop;
         this.background = background;
         this.context = context;
         this.config = config;
         this.silentTicksMax = cluster.ticks(IDLE_MAX);
-        this.damaged = damaged;
+
         this.nextSliceNanos = loop.nanoTime();
     }
 
@@ -141,6 +143,11 @@ public final class SnapshotSource {
         if (before != null) close(before);
         var raft = context.raft();
         if (raft == null) return;
+        if (hasMetDamage || !context.tablesAreTrusted()) {
+            // The receiver then asks another node at once.
+            context.send(from, new PeerMessage.SnapshotGone(transfer));
+            return;
+        }
         var obstacle = whyUnable(raft);
         if (obstacle != null) {
             log.debug("{} must wait for a snapshot: {}", context.nameOf(from), obstacle);
@@ -160,7 +167,7 @@ public final class SnapshotSource {
 
     private @Nullable String whyUnable(Raft raft) {
         if (!hasPosition(storage, raft)) return "this node is installing one itself";
-        if (!context.tablesAreTrusted()) return "this node's data may be corrupt";
+
         return transfers.size() < Limits.SNAPSHOTS_SENT_MAX
                 ? null
                 : "this node is already sending " + transfers.size();
@@ -178,7 +185,13 @@ public final class SnapshotSource {
                 loop.schedule(Duration.ofNanos(wait), () -> send(sending, slice));
             }
         }, failed -> {
-            if (!sending.closed) context.fail(failed);
+            if (sending.closed) return;
+            if (!(failed instanceof StorageDamagedException)) {
+                context.fail(failed);
+                return;
+            }
+            hasMetDamage = true;
+            cancel(sending);
         });
     }
 
@@ -196,10 +209,9 @@ public final class SnapshotSource {
         if (sending.closed || context.raft() == null) return;
         sending.reading = false;
         if (slice.isLast() && !isIntact(sending)) {
-            context.send(sending.to, new PeerMessage.SnapshotGone(sending.transfer));
-            close(sending);
-            transfers.remove(sending.to, sending);
-            damaged.accept(sending.sum.checksum());
+            cancel(sending);
+            context.tablesDamaged(TableDamage.wrongRows(sending.sum.checksum(),
+                    sending.head.metadata().checksum()));
             return;
         }
         sending.hasSentAll = slice.isLast();
@@ -218,6 +230,18 @@ public final class SnapshotSource {
                 slice.isLast(), slice.bytes()));
         context.send(sending.to, sending.sent.getLast());
         readNext(sending);
+    }
+
+    private void cancel(OutgoingTransfer sending) {
+        context.send(sending.to, new PeerMessage.SnapshotGone(sending.transfer));
+        close(sending);
+        transfers.remove(sending.to, sending);
+    }
+
+    /// Cancels all transfers, because their views may show damage that is repaired by now.
+    public void tablesReplaced() {
+        hasMetDamage = false;
+        List.copyOf(transfers.values()).forEach(this::cancel);
     }
 
     private static boolean isIntact(OutgoingTransfer sending) {

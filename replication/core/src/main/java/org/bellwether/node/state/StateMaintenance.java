@@ -23,6 +23,7 @@ import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.checksums.Divergence;
 import org.bellwether.node.checksums.RepairParts;
 import org.bellwether.node.checksums.TableComparisons;
+import org.bellwether.node.checksums.TableRepair;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
@@ -79,14 +80,15 @@ public final class StateMaintenance {
     private final NodeStatistics statistics;
     private final Machine machine;
     private final TableFlusher flusher;
+    private final TableRepair repair;
     private final Divergence divergence;
     private final Consumer<SnapshotHead> installed;
 
-    /// @param suspected run when the tables turn out to be wrong: callers that wait for them need an answer
+    /// @param callers   ends the reads and writes that wait for the tables
     /// @param installed told when a snapshot has replaced the tables
     public StateMaintenance(NodeSettings settings, Platform platform, LocalState state,
-            Transport transport, LogWriter logWriter, UnsyncedEntries unsynced, RepairParts repair,
-            NodeContext context, EventLog events, Runnable suspected,
+            Transport transport, LogWriter logWriter, UnsyncedEntries unsynced, RepairParts parts,
+            NodeContext context, EventLog events, TableRepair.Owner callers,
             Consumer<SnapshotHead> installed) {
         this.self = settings.self();
         this.storage = state.storage();
@@ -99,8 +101,8 @@ public final class StateMaintenance {
         var background = new BackgroundThread(platform.background(), loop, context);
         var urgent = new BackgroundThread(platform.urgent(), loop, context);
         this.source = new SnapshotSource(storage, loop, background, context, settings.maintenance(),
-                settings.cluster(), found -> divergence().suspectDamage(found));
-        this.backups = new Backups(background);
+                settings.cluster());
+        this.backups = new Backups(background, context);
         this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
         this.slowReads = new SlowReads(state, background, context, loop);
         this.scans = new KeyScans(this::keyView, background, loop);
@@ -116,17 +118,11 @@ public final class StateMaintenance {
         this.fetch = new SnapshotFetch(storage, loop, background, flusher, context,
                 new FetchOwner(),
                 platform.firstRequestId());
-        this.divergence = new Divergence(settings, loop, state, repair, background, context, events,
-                fetch,
-                () -> {
-                    listings.close();
-                    census.close();
-                    eviction.reset();
-                    rangeScans.tablesSuspected();
-                    slowReads.tablesSuspected();
-                    scans.failQueued(context.notReady());
-                    suspected.run();
-                });
+        this.repair = new TableRepair(self, state.storage(), parts, background, context, events,
+                fetch, new RepairOwner(callers));
+        this.divergence = new Divergence(settings, loop, state, parts.quorum(), context, events,
+                repair);
+
         this.checkpointer = new Checkpointer(storage, logWriter, flusher, context, source,
                 settings.maintenance(), loop.nanoTime());
         checkpointer.staggerBy(settings.self());
@@ -140,6 +136,36 @@ public final class StateMaintenance {
 
     public FlushedKeys flushedKeys() {
         return flushedKeys;
+    }
+
+    private final class RepairOwner implements TableRepair.Owner {
+        private final TableRepair.Owner callers;
+
+        RepairOwner(TableRepair.Owner callers) {
+            this.callers = callers;
+        }
+
+        @Override
+        public void tablesSuspected() {
+            endBackgroundReads();
+            callers.tablesSuspected();
+        }
+
+        @Override
+        public void tablesReverted() {
+            endBackgroundReads();
+            callers.tablesReverted();
+        }
+
+        private void endBackgroundReads() {
+            source.close();
+            listings.close();
+            census.close();
+            eviction.reset();
+            rangeScans.tablesSuspected();
+            slowReads.tablesSuspected();
+            scans.failQueued(context.notReady());
+        }
     }
 
     private final class FetchOwner implements SnapshotFetch.Owner {
@@ -159,8 +185,11 @@ public final class StateMaintenance {
             flushedKeys.close();
             listings.close();
             comparisons.applied();
+            source.tablesReplaced();
+            backups.tablesReplaced();
+            divergence.installed();
             var raft = context.raft();
-            if (raft != null) divergence.installed(raft);
+            if (raft != null) repair.installed(raft);
         }
 
         @Override
@@ -184,6 +213,10 @@ public final class StateMaintenance {
 
     public KeyStatistics statistics() {
         return statistics;
+    }
+
+    public TableRepair repair() {
+        return repair;
     }
 
     public Divergence divergence() {
@@ -236,8 +269,8 @@ public final class StateMaintenance {
 
     /// Returns why no backup can begin now, or null.
     public Outcome.@Nullable Overloaded backupRefusal(Raft raft) {
-        var suspicion = divergence.suspicion();
-        if (suspicion != null) return new Outcome.Overloaded(Busy.NOT_READY, suspicion);
+        var untrusted = repair.whyUntrusted();
+        if (untrusted != null) return new Outcome.Overloaded(Busy.NOT_READY, untrusted);
         if (!SnapshotSource.hasPosition(storage, raft))
             return new Outcome.Overloaded(Busy.NOT_READY, "this node is installing a snapshot");
         return backups.hasRoom()
@@ -303,9 +336,9 @@ public final class StateMaintenance {
         source.expire(nowNanos);
         fetch.expire(nowNanos);
         comparisons.expire(nowNanos);
+        repair.onHeartbeat(raft, nowNanos);
         divergence.onHeartbeat(raft, nowNanos);
-        checkpointer.onHeartbeat(raft, fetch.isUnderWay(), divergence.suspicion() != null,
-                nowNanos);
+        checkpointer.onHeartbeat(raft, fetch.isUnderWay(), repair.holdsLog(), nowNanos);
     }
 
     /// @param outcome for callers that wait

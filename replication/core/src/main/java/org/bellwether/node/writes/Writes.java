@@ -218,7 +218,8 @@ public final class Writes {
     @Nullable
     public Refusal refusal(Command command, Ack ack) {
         // Nodes of earlier releases can read neither the command nor its receipt.
-        if (command instanceof Sequence && machine.version() < RulesVersion.V8)
+        if (command instanceof Sequence && machine.version() < RulesVersion.V8
+                && !context.lacksTables())
             return Machine.needsNewerRules(RulesVersion.V8, machine.version());
         var refusal = context.writeLimits().check(command);
         return refusal == null ? ack.check(command) : refusal;

@@ -16,6 +16,7 @@ import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.raft.RaftConfig;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.TableDamage;
 import org.bellwether.transport.PeerMessage;
 
 /// For tests of one part of a node: the node around it has a [Raft], and does nothing else.
@@ -129,5 +130,20 @@ public class PartContext implements NodeContext {
     @Override
     public Stamp now() {
         return Stamp.NONE;
+    }
+
+    @Override
+    public boolean tablesAreCatchingUp() {
+        return false;
+    }
+
+    @Override
+    public boolean lacksTables() {
+        return false;
+    }
+
+    @Override
+    public void tablesDamaged(TableDamage damage) {
+        throw new AssertionError(damage);
     }
 }

@@ -114,7 +114,7 @@ final class CheckpointerTest extends PartContext {
         var config = MaintenanceConfig.DEFAULT.withKeep(0, Duration.ZERO);
         var background = new BackgroundThread(Runnable::run, loop, this);
         var source = new SnapshotSource(tables, loop, background, this, config,
-                ClusterConfig.DEFAULT, damage -> fail(new AssertionError(damage)));
+                ClusterConfig.DEFAULT);
         return new Checkpointer(tables, new LogWriter(log, diskTasks::add, loop, this::fail),
                 new TableFlusher(tables, background, loop, this), this, source, config, loop.nanos);
     }

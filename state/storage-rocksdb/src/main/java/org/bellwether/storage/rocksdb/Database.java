@@ -75,6 +75,7 @@ final class Database {
     /// The metadata of the newest commit in RocksDB.
     private volatile CommitMetadata writtenMetadata;
     private volatile Bytes origin = Bytes.EMPTY;
+    private volatile boolean isRetired;
     private ExpirySearch durations;
     private ExpirySearch dates;
 
@@ -133,6 +134,18 @@ final class Database {
         fromMemory.close();
         ofParts.close();
         options.close();
+    }
+
+    /// Another database has replaced this one, which only open views still read.
+    void retire() {
+        isRetired = true;
+    }
+
+    /// Returns what a view should throw. Damage of a retired database says nothing about the tables.
+    StorageException failureOfView(StorageException failure) {
+        return isRetired && failure instanceof StorageDamagedException
+                ? new StorageException("the data was replaced during the read", failure)
+                : failure;
     }
 
     long number() {

@@ -21,7 +21,7 @@ final class RocksFailures {
         if (isStall(failed.getStatus()))
             return new StorageBehindException(doing + ": too many writes are pending", failed);
         var told = doing + ": " + describe(failed);
-        return isDamage(failed.getStatus())
+        return isDamage(failed)
                 ? new StorageDamagedException(told, failed)
                 : new StorageException(told, failed);
     }
@@ -53,9 +53,16 @@ final class RocksFailures {
         return status != null && status.getCode() == Status.Code.Incomplete;
     }
 
-    /// A wrong checksum, or files that do not belong together; not a disk that cannot be read or written.
-    private static boolean isDamage(@Nullable Status status) {
-        return status != null && status.getCode() == Status.Code.Corruption;
+    /// A wrong checksum, files that are missing or do not belong together, or a sector of a sorted
+    /// file that the disk cannot read; not a lack of permissions, or a failed write.
+    static boolean isDamage(RocksDBException failed) {
+        var status = failed.getStatus();
+        if (status == null) return false;
+        if (status.getCode() == Status.Code.Corruption) return true;
+        var message = String.valueOf(failed.getMessage());
+        return status.getCode() == Status.Code.IOError && (message.contains("While pread")
+                || message.contains("No such file") && message.contains("for random read")
+                || message.contains("No such file") && message.contains("MANIFEST"));
     }
 
     private static String describe(RocksDBException failed) {

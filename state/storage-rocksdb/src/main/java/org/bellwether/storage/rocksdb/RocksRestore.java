@@ -22,7 +22,6 @@ import org.rocksdb.SstFileWriter;
 /// sorted files, which the database then takes over.
 final class RocksRestore implements Restore {
     private static final long PART_BYTES = 64 << 20;
-    private static final String PARTS = "parts";
 
     private final RocksStorage owner;
     private final long number;
@@ -45,7 +44,7 @@ final class RocksRestore implements Restore {
         this.folder = folder;
         this.options = options;
         try {
-            Files.createDirectories(folder.resolve(PARTS));
+            Files.createDirectories(folder.resolve(TablesFolder.PARTS));
         } catch (IOException failed) {
             close();
             throw RocksFailures.translate("cannot restore into " + folder, failed);
@@ -82,7 +81,8 @@ final class RocksRestore implements Restore {
 
     private SstFileWriter nextPart() throws RocksDBException {
         endPart();
-        var path = folder.resolve(PARTS).resolve("%08d.sst".formatted(parts.size())).toString();
+        var path = folder.resolve(TablesFolder.PARTS).resolve("%08d.sst".formatted(parts.size()))
+                .toString();
         var next = new SstFileWriter(environment, options);
         part = next;
         next.open(path);
@@ -113,7 +113,8 @@ final class RocksRestore implements Restore {
             verify(each);
         database().ingest(parts, metadata, origin);
         try {
-            Folders.delete(folder.resolve(PARTS)); // emptied: its files have moved
+            Folders.delete(folder.resolve(TablesFolder.PARTS)); // emptied: its files have moved
+            Folders.sync(folder);
         } catch (IOException failed) {
             throw RocksFailures.translate("cannot clean up " + folder, failed);
         }

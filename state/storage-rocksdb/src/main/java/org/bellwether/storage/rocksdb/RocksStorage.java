@@ -17,6 +17,7 @@ import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.SyncedLog;
+import org.bellwether.storage.TableDamage;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
@@ -60,6 +61,11 @@ public final class RocksStorage implements Storage {
     private final Queue<Database> retired = new ConcurrentLinkedQueue<>();
     /// Only used by the thread that flushes.
     private final List<Database> closing = new ArrayList<>();
+    private final @Nullable TableDamage damageAtStart;
+    /// The states beside a placeholder. Only used by the thread that flushes.
+    private final List<Long> damagedStates = new ArrayList<>();
+    /// The state that must never become the current one; 0 if there is none.
+    private volatile long placeholderNumber;
     private volatile Database database;
     private volatile long durable;
     private volatile boolean closed;
@@ -69,17 +75,41 @@ public final class RocksStorage implements Storage {
     /// @throws StorageException if the tables are in use, damaged or of an unknown format version, or if RocksDB
     ///                          cannot be loaded; then nothing stays open
     public static RocksStorage open(Path folder, RocksConfig config) {
-        var tables = new TablesFolder(folder);
+        return open(new TablesFolder(folder), config, null);
+    }
+
+    /// Opens the tables of a node, after [StoredState#read].
+    ///
+    /// @param damage that was confirmed, or null. Unless it allows serving, the result is a
+    ///               [placeholder][#damageAtStart]
+    public static RocksStorage open(Path folder, RocksConfig config, @Nullable TableDamage damage) {
+        if (damage != null && !damage.allowsServing())
+            return open(TablesFolder.damaged(folder), config, damage);
+        var storage = open(new TablesFolder(folder), config, damage);
+        try {
+            if (damage == null) DamageNote.delete(storage.currentState());
+            return storage;
+        } catch (StorageException refused) {
+            storage.close();
+            throw refused;
+        }
+    }
+
+    private static RocksStorage open(TablesFolder tables, RocksConfig config,
+            @Nullable TableDamage damage) {
         try {
             NativeLibrary.load(tables.path());
-            return new RocksStorage(tables, config, new Tuning(config));
+            return new RocksStorage(tables, config, new Tuning(config), damage);
         } catch (StorageException refused) {
             tables.close();
             throw refused;
         }
     }
 
-    private RocksStorage(TablesFolder folder, RocksConfig config, Tuning tuning) {
+    private RocksStorage(TablesFolder folder, RocksConfig config, Tuning tuning,
+            @Nullable TableDamage damage) {
+        this.damageAtStart = damage;
+
         this.folder = folder;
         this.config = config;
         this.tuning = tuning;
@@ -94,7 +124,12 @@ public final class RocksStorage implements Storage {
         });
         Database opened = null;
         try {
-            folder.removeLeftovers();
+            if (damage == null || damage.allowsServing()) {
+                folder.removeLeftovers();
+            } else {
+                damagedStates.addAll(folder.removeUnfinished());
+                placeholderNumber = folder.createUnfinished();
+            }
             opened = openActive();
             this.database = opened;
             folder.reserve();
@@ -117,6 +152,7 @@ public final class RocksStorage implements Storage {
     }
 
     private Database tryOpenActive() {
+        if (placeholderNumber != 0) return open(placeholderNumber, true);
         long active = folder.active();
         return active == 0 ? open(folder.nextNumber(), true) : open(active, false);
     }
@@ -267,6 +303,20 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
+    public @Nullable TableDamage damageAtStart() {
+        return damageAtStart;
+    }
+
+    @Override
+    public void noteDamage(TableDamage damage) {
+        DamageNote.write(currentState(), damage);
+    }
+
+    private Path currentState() {
+        return folder.state(database.number());
+    }
+
+    @Override
     public View view() {
         requireOpen();
         return new RocksView(database);
@@ -283,11 +333,13 @@ public final class RocksStorage implements Storage {
         var next = replacement.poll(database);
         if (next == null) return;
         next.continueFor(database);
+        if (database.number() == placeholderNumber) placeholderNumber = next.number();
         replaceBy(next);
     }
 
     private void replaceBy(Database next) {
         database.reclaimer.cancel();
+        database.retire();
         retired.add(database);
         database = next;
         sequential.forget();
@@ -358,6 +410,7 @@ public final class RocksStorage implements Storage {
         requireOpen();
         boolean isComplete = canFlush(now);
         var flushed = database;
+        if (flushed.number() == placeholderNumber) return 0;
         flushed.references.acquire("the storage");
         try {
             flushed.drain();
@@ -382,6 +435,8 @@ public final class RocksStorage implements Storage {
 
     /// Deletes replaced states, as soon as another one is active and their last view is closed.
     private void removeReplaced() {
+        while (!damagedStates.isEmpty())
+            folder.remove(damagedStates.removeLast());
         for (var replaced = retired.peek(); replaced != null
                 && replaced.number() != folder.active(); replaced = retired.peek()) {
             if (!retired.remove(replaced)) return; // closed in the meantime

@@ -8,6 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.StorageException;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -81,6 +82,8 @@ final class RocksView implements View {
                 if (!visitor.visit(seen.key(), seen.value())) return View.after(seen.key());
             }
             return null;
+        } catch (StorageException failed) {
+            throw database.failureOfView(failed);
         } finally {
             references.release();
         }
@@ -103,6 +106,8 @@ final class RocksView implements View {
                 if (closed.get()) throw new IllegalStateException("the view is closed");
                 if (!visitor.visit(seen.key(), seen.value())) return;
             }
+        } catch (StorageException failed) {
+            throw database.failureOfView(failed);
         } finally {
             references.release();
         }
@@ -119,7 +124,8 @@ final class RocksView implements View {
             if (row == null) return null;
             return LargeRows.read(database.db(), reading.setFillCache(false), () -> key, row);
         } catch (RocksDBException failed) {
-            throw RocksFailures.translate("cannot read the stored data", failed);
+            throw database
+                    .failureOfView(RocksFailures.translate("cannot read the stored data", failed));
         } finally {
             references.release();
         }

@@ -16,7 +16,6 @@ import org.bellwether.disk.FolderDisk;
 import org.bellwether.disk.Folders;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
-import org.bellwether.storage.StorageFullException;
 
 /// The folder of the tables. It contains databases `state-N`, and a file `active` with the number of the current one.
 /// Other databases were being restored, or had been replaced, when the process ended; they are deleted at the next
@@ -25,6 +24,9 @@ import org.bellwether.storage.StorageFullException;
 /// The number 0 stands for the empty state before the first flush.
 final class TablesFolder implements AutoCloseable {
     static final int VERSION = 1;
+
+    /// A state with this folder is still being built, or is a placeholder.
+    static final String PARTS = "parts";
     private static final String ACTIVE = "active";
     private static final String CRC = "crc32c ";
     private static final int ACTIVE_BYTES_MAX = 512;
@@ -44,6 +46,15 @@ final class TablesFolder implements AutoCloseable {
     ///
     /// @throws StorageException if the folder is in use, damaged or of an unknown format version
     TablesFolder(Path folder) {
+        this(folder, false);
+    }
+
+    /// Locks a folder whose tables cannot be used. No state is current until one is activated.
+    static TablesFolder damaged(Path folder) {
+        return new TablesFolder(folder, true);
+    }
+
+    private TablesFolder(Path folder, boolean isDamaged) {
         try {
             this.disk = new FolderDisk(folder);
         } catch (IOException failed) {
@@ -51,7 +62,9 @@ final class TablesFolder implements AutoCloseable {
         }
         this.folder = disk.path();
         try {
-            readActive();
+            var states = states();
+            newest = states.isEmpty() ? 0 : states.getLast();
+            if (!isDamaged) readActive(states);
         } catch (IOException failed) {
             close();
             throw RocksFailures.translate("cannot open " + folder, failed);
@@ -61,9 +74,7 @@ final class TablesFolder implements AutoCloseable {
         }
     }
 
-    private void readActive() throws IOException {
-        var states = states();
-        newest = states.isEmpty() ? 0 : states.getLast();
+    private void readActive(List<Long> states) throws IOException {
         if (!Files.exists(folder.resolve(ACTIVE))) {
             if (!states.isEmpty()) {
                 throw new StorageDamagedException(
@@ -88,19 +99,19 @@ final class TablesFolder implements AutoCloseable {
         var parts = CONTENT.matcher(text);
         // Checked first: the version in a damaged file means nothing.
         if (bytes.length > ACTIVE_BYTES_MAX || !parts.matches() || !hasValidChecksum(text)) {
-            throw damaged();
+            throw corruptActive();
         }
         if (Integer.parseInt(parts.group(1)) != VERSION) {
             throw new StorageException("the stored data in " + folder + " has format version "
                     + parts.group(1) + "; this binary reads version " + VERSION);
         }
         if (parts.group(2) == null || !text.equals(content(Long.parseLong(parts.group(2))))) {
-            throw damaged();
+            throw corruptActive();
         }
         return Long.parseLong(parts.group(2));
     }
 
-    private StorageDamagedException damaged() {
+    private StorageDamagedException corruptActive() {
         return new StorageDamagedException("file '" + ACTIVE + "' in " + folder + " is corrupt");
     }
 
@@ -190,6 +201,34 @@ final class TablesFolder implements AutoCloseable {
         } catch (IOException failed) {
             throw RocksFailures.translate("cannot clean up " + folder, failed);
         }
+    }
+
+    /// Deletes the states that were never complete, and returns the others. Any of those may be the
+    /// last copy of the data.
+    List<Long> removeUnfinished() {
+        try {
+            var complete = new ArrayList<Long>();
+            for (long number : states()) {
+                if (Files.exists(state(number).resolve(PARTS)))
+                    remove(number);
+                else
+                    complete.add(number);
+            }
+            return complete;
+        } catch (IOException failed) {
+            throw RocksFailures.translate("cannot clean up " + folder, failed);
+        }
+    }
+
+    /// Creates the folder of a state that counts as unfinished, and returns its number.
+    long createUnfinished() {
+        long number = nextNumber();
+        try {
+            Files.createDirectories(state(number).resolve(PARTS));
+        } catch (IOException failed) {
+            throw RocksFailures.translate("cannot create " + state(number), failed);
+        }
+        return number;
     }
 
     /// Deletes all files of a state that is not in use.

@@ -1,0 +1,97 @@
+package org.bellwether.server.folder;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.bellwether.api.Bytes;
+import org.bellwether.disk.Disk;
+import org.bellwether.log.Recovered;
+import org.bellwether.memory.MemoryBudget;
+import org.bellwether.node.log.LogReplay;
+import org.bellwether.node.log.MismatchedTablesException;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.storage.MemoryStorage;
+import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.StorageException;
+import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.TableDamage.Severity;
+import org.bellwether.storage.rocksdb.RocksStorage;
+import org.bellwether.storage.rocksdb.StoredState;
+
+/// Decides on which tables a node starts, and changes no file before that is decided.
+///
+/// | the tables | with other members | alone |
+/// |---|---|---|
+/// | are intact, or have a bad block that has stopped nothing | opened | opened |
+/// | have a bad block that has stopped the node | placeholder | opened |
+/// | have wrong rows, do not open, or end before the log begins | placeholder | refused |
+/// | are missing altogether, belong to another cluster, or are ahead of the log | refused | refused |
+///
+/// A node on a [placeholder][Storage#damageAtStart] fetches new tables from another node.
+///
+/// @param hasPeers whether the cluster has other members
+record TablesAtStart(ServerConfig config, Recovered log, boolean hasPeers) {
+
+    Tables open() throws StartException {
+        try {
+            Tables.refuseOther(folder(), config.storage());
+            // The mount point of a volume that is not mounted is an empty directory.
+            if (Tables.kindOf(folder()) == null && !TablesOwner.exists(folder()))
+                LogReplay.requireMatch(log, 0, Bytes.EMPTY);
+            return openOrReplace();
+        } catch (MismatchedTablesException mismatch) {
+            throw new StartException("cannot start from " + config.dir() + ": "
+                    + mismatch.getMessage() + RecoveryAdvice.forMismatchedTables(folder()),
+                    mismatch);
+        } catch (StorageException | IOException refused) {
+            throw new StartException("cannot open the storage engine in " + folder() + ": "
+                    + refused.getMessage() + RecoveryAdvice.afterFailedStart(refused), refused);
+        }
+    }
+
+    private Path folder() {
+        return config.dir().resolve(Tables.FOLDER);
+    }
+
+    private Tables openOrReplace() throws IOException {
+        try {
+            return switch (config.storage()) {
+                case ROCKSDB -> openRocksDb();
+                case MEMORY -> Tables.inMemory(folder(), this::load);
+            };
+        } catch (StorageDamagedException damaged) {
+            if (!hasPeers) throw damaged;
+            return placeholder(TableDamage.unusable(damaged));
+        } catch (MismatchedTablesException mismatch) {
+            if (!hasPeers || !mismatch.areBehind()) throw mismatch;
+            return placeholder(new TableDamage(Severity.UNUSABLE,
+                    "the storage engine has lost entries that the log has compacted"));
+        }
+    }
+
+    private Tables openRocksDb() {
+        var stored = StoredState.read(folder(), config.rocksDb());
+        LogReplay.requireMatch(log, stored.metadata().appliedIndex(), stored.origin());
+        var damage = stored.damage();
+        if (damage != null && !hasPeers) {
+            if (damage.severity() == Severity.WRONG_ROWS)
+                throw new StorageDamagedException("the data is corrupt: " + damage.reason());
+            damage = new TableDamage(Severity.BAD_BLOCK, damage.reason());
+        }
+        return new Tables(RocksStorage.open(folder(), config.rocksDb(), damage), null);
+    }
+
+    private MemoryStorage load(Disk disk) {
+        var storage = new MemoryStorage(disk, MemoryBudget.ofProcess().heapBytes());
+        LogReplay.requireMatch(log, storage.appliedIndex(), storage.origin());
+        return storage;
+    }
+
+    private Tables placeholder(TableDamage damage) throws IOException {
+        return switch (config.storage()) {
+            case ROCKSDB -> new Tables(RocksStorage.open(folder(), config.rocksDb(), damage), null);
+            case MEMORY -> Tables.inMemory(folder(), disk -> MemoryStorage.placeholder(disk,
+                    MemoryBudget.ofProcess().heapBytes(), damage));
+        };
+    }
+}

@@ -1,0 +1,96 @@
+package org.bellwether.storage.rocksdb;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.bellwether.api.Bytes;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.TableDamage;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+
+/// What a start finds in the folder of the tables, before it opens them for writing. That step
+/// deletes the files that the `MANIFEST` does not list, even if the `MANIFEST` is what is damaged.
+///
+/// @param origin as in [org.bellwether.storage.Storage#origin]
+/// @param damage what an earlier process has noted, if the files confirm it; otherwise null. A
+///               fault of the memory or of shared storage may have passed, and may have met all nodes
+public record StoredState(CommitMetadata metadata, Bytes origin, @Nullable TableDamage damage) {
+    private static final Pattern SORTED_FILE = Pattern.compile("\\d+\\.sst");
+
+    /// Changes none of the tables' files. It reads rows only to confirm a note of damage.
+    ///
+    /// @throws StorageDamagedException if the tables cannot be opened, or lack a file
+    public static StoredState read(Path folder, RocksConfig config) {
+        StoredState found;
+        try (var tables = new TablesFolder(folder)) {
+            if (tables.active() == 0)
+                return new StoredState(CommitMetadata.NONE, Bytes.EMPTY, null);
+            NativeLibrary.load(tables.path());
+            found = readState(tables.state(tables.active()), config);
+        }
+        if (found.damage == null || SORTED_FILE.matcher(found.damage.reason()).find()) return found;
+        var findings = Inspection.of(folder, config).findings();
+        return new StoredState(found.metadata, found.origin, findings.isEmpty()
+                ? null
+                : new TableDamage(TableDamage.Severity.WRONG_ROWS, findings.getFirst()));
+    }
+
+    private static StoredState readState(Path state, RocksConfig config) {
+        if (Files.notExists(state.resolve("CURRENT")))
+            throw new StorageDamagedException("file CURRENT in " + state + " is missing");
+        try (var tuning = new Tuning(config);
+                var options = tuning.options();
+                var db = RocksDB.openReadOnly(options, state.toString())) {
+            var noted = DamageNote.read(state);
+            var confirmed = noted == null || SORTED_FILE.matcher(noted.reason()).find()
+                    ? null
+                    : noted;
+            for (var file : db.getLiveFilesMetaData()) {
+                var path = Path.of(file.path() + file.fileName());
+                requireSize(path, file.size());
+                if (noted != null && noted.reason().contains(file.fileName().substring(1))
+                        && isDamaged(path, options))
+                    confirmed = noted;
+            }
+            var metadata = db.get(Rows.metadataKey());
+            if (metadata == null) throw new StorageDamagedException("no metadata in " + state);
+            var origin = db.get(Rows.originKey());
+            return new StoredState(Rows.metadata(metadata),
+                    origin == null ? Bytes.EMPTY : Bytes.wrap(origin), confirmed);
+        } catch (RocksDBException failed) {
+            throw RocksFailures.translate("cannot open the stored data in " + state, failed);
+        }
+    }
+
+    private static void requireSize(Path file, long bytes) {
+        try {
+            long found = Files.size(file);
+            if (found != bytes) {
+                throw new StorageDamagedException(
+                        "%s has %d bytes instead of %d".formatted(file, found, bytes));
+            }
+        } catch (NoSuchFileException missing) {
+            throw new StorageDamagedException(file + " is missing", missing);
+        } catch (IOException failed) {
+            throw RocksFailures.translate("cannot read " + file, failed);
+        }
+    }
+
+    private static boolean isDamaged(Path file, Options options) throws RocksDBException {
+        try (var reader = new SstFileReader(options)) {
+            reader.open(file.toString());
+            reader.verifyChecksum();
+            return false;
+        } catch (RocksDBException failed) {
+            if (RocksFailures.isDamage(failed)) return true;
+            throw failed;
+        }
+    }
+}
