@@ -20,14 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// A node that [brings its data][EmptyNode#withData] makes the same attempt before it serves, and
 /// stops those of all others. So with two such nodes, none serves.
 public final class BootstrapAttempt {
-    private static final String CHOOSE = "Choose the data to keep, and give the other nodes empty"
-            + " volumes, without Redis's files";
+    private static final String CHOOSE = "Choose the data to keep, and move the data"
+            + " directories and Redis's files of the other nodes aside";
 
     private final EmptyNode self;
     private final BootstrapReply.Waiting own;
     private final List<Address> nodes;
     /// From the first round, in the order of the nodes.
     private final List<UUID> ids = new ArrayList<>();
+    /// The first node that another one has reserved; null if the first round has met none.
+    private @Nullable Address reserved;
     private int next;
     private boolean isReserving;
 
@@ -79,10 +81,20 @@ public final class BootstrapAttempt {
     private Action onWaiting(BootstrapReply.Waiting node) {
         var obstacle = obstacleIn(node);
         if (obstacle != null) return giveUp(nodes.get(next) + " " + obstacle);
+        if (reserved == null && isReservedByAnother(node)) reserved = nodes.get(next);
         next++;
         if (isReserving) return reserveNext();
         ids.add(node.id());
-        return next < nodes.size() ? new AskNode(nodes.get(next)) : new CheckBackups();
+        if (next < nodes.size()) return new AskNode(nodes.get(next));
+        if (reserved == null) return new CheckBackups();
+        // A node with data reserves the others too, so only the whole round shows a loss.
+        return giveUp("all nodes are empty, but " + reserved + " was reserved for an earlier"
+                + " cluster, whose first node has lost its data. If that disk is gone for good,"
+                + " run `bell init`, or stop all nodes and delete their file join.reserved");
+    }
+
+    private boolean isReservedByAnother(BootstrapReply.Waiting node) {
+        return !own.hasData() && node.reservedBy() != null && !node.reservedBy().equals(own.id());
     }
 
     private @Nullable String obstacleIn(BootstrapReply.Waiting node) {
@@ -101,10 +113,8 @@ public final class BootstrapAttempt {
                     ? ". This node's is older, unless you have just recovered it. " + CHOOSE
                     : "; only if no member has data any more, run `bell recover` there");
         }
-        if (!own.hasData() && node.reservedBy() != null && !node.reservedBy().equals(own.id())) {
-            return "was reserved for an earlier cluster, whose first node has lost its data. To"
-                    + " start again, empty the data directories of all nodes";
-        }
+        if (isReserving && isReservedByAnother(node))
+            return "has just been reserved by another node";
         return isReserving && !node.id().equals(ids.get(next)) ? "has just been replaced" : null;
     }
 

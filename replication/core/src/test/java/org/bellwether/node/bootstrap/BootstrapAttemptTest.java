@@ -63,6 +63,19 @@ class BootstrapAttemptTest {
     }
 
     @Test
+    void aLossIsReportedOnlyAfterAllNodesWereFoundEmpty() {
+        var grown = withData(4);
+        first.reserve(grown.reply().id());
+        assertEquals(new BootstrapAttempt.AskNode(B), attempt.onReply(first.reply()));
+        assertEquals(new BootstrapAttempt.RetryLater("b:1 has data, so this node waits to join it"),
+                attempt.onReply(grown.reply()));
+
+        var later = new BootstrapAttempt(first, List.of(A, B));
+        later.onReply(first.reply());
+        assertTrue(later.onReply(second.reply()).toString().contains("has lost its data"));
+    }
+
+    @Test
     void aRemovedNodeStopsAllThatHaveNotSeenItsRemoval() {
         var id = new NodeId(new UUID(0, 3));
         var removed = EmptyNode.removed(id, first.reply().list());
