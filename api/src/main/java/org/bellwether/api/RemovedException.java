@@ -8,8 +8,8 @@ public final class RemovedException extends Exception {
 
     /// Creates the exception for this node.
     public RemovedException(NodeId node) {
-        super("node " + node + " was removed from the cluster. To reuse this machine, join with an"
-                + " empty data directory");
+        super("node " + node + " was removed from the cluster. To reuse this machine, move its data"
+                + " directory aside, and join again");
         this.successor = null;
     }
 
@@ -18,7 +18,7 @@ public final class RemovedException extends Exception {
     /// @param successor the cluster that `bell recover` has made from it
     public RemovedException(NodeId node, ClusterId successor) {
         super("node " + node + " belongs to a cluster that `bell recover` has replaced by cluster "
-                + successor + ". If that was intended, join it with an empty data directory");
+                + successor + ". If that was intended, move the data directory aside, and join it");
         this.successor = successor;
     }
 

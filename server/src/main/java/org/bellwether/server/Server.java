@@ -298,8 +298,7 @@ public final class Server implements AutoCloseable {
 
     /// A removed node answers its pending requests before it stops.
     private void halted(Throwable why) {
-        if (why instanceof RemovedException || why instanceof DuplicateNodeException)
-            recordReason(folder, why);
+        recordReason(folder, why);
         boolean wasStarting = started.completeExceptionally(why);
         if (wasStarting && why instanceof MismatchedTablesException) return;
         var advice = why instanceof RemovedException removed && removed.successor() != null

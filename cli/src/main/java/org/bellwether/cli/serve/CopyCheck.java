@@ -45,8 +45,8 @@ record CopyCheck(Path dir, List<Address> contacts,
         return """
                 %s looks like a copy: it holds the node at %s of cluster %s, and %s. To create a \
                 separate cluster from it, run `bell recover --force --dir %s --advertise-http %s \
-                --advertise-peer %s` (with Helm, set the value `recover`), and empty the \
-                directories of the other copies. If the node itself has moved, %s"""
+                --advertise-peer %s` (with Helm, set the value `recover`), and move the \
+                directories of the other copies aside. If the node itself has moved, %s"""
                 .formatted(dir, change.from().peer(), cluster, why, Shell.quote(dir.toString()),
                         change.to().http(), change.to().peer(), override);
     }

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 record JoinCheck(Path dir, List<Address> contacts, boolean hasToken, boolean mayBeAlone,
         Logger log) implements FolderCluster.Check {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final String ADVICE = ". To join, stop the node and empty the directory, which"
-            + " deletes its data. To keep the cluster in the directory, omit --join";
+    private static final String ADVICE = ". To join, stop the node and move the directory"
+            + " aside. To keep the cluster in the directory, omit --join";
 
     @Override
     public @Nullable String refusalOf(FolderCluster cluster) {

@@ -26,7 +26,6 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.node.bootstrap.EmptyNode;
 import org.bellwether.server.WaitingNode;
-import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
@@ -47,7 +46,6 @@ final class Joining {
 
     private final NewNode node;
     private final ServerConfig config;
-    private final String name;
     private final Contacts contacts;
     private final Logger log;
     private final NodeClient client;
@@ -58,7 +56,6 @@ final class Joining {
     Joining(NewNode node, Logger log) {
         this.node = node;
         this.config = node.config();
-        this.name = node.name();
         this.contacts = node.contacts();
         this.log = log;
         this.client = contacts.client(TIMEOUT);
@@ -75,7 +72,7 @@ final class Joining {
                 files.reservation(), files::saveReservation);
         // `bell` on this machine finds the data directory by this open file.
         try (var _ = Files.newInputStream(config.dir().resolve(JoinFiles.NONCE))) {
-            var answer = ask(call(config.newNodeAddresses(), name, nonce), state);
+            var answer = ask(call(node, nonce), state);
             if (answer != null) createFolder(config.dir(), answer);
         } catch (IOException broken) {
             throw new StartException("cannot use " + config.dir() + ": " + broken.getMessage(),
@@ -97,9 +94,12 @@ final class Joining {
         }
     }
 
-    private Call call(PublicAddresses told, String name, UUID nonce) {
+    /// Returns the request to join.
+    static Call call(NewNode node, UUID nonce) throws StartException {
+        var config = node.config();
+        var told = config.newNodeAddresses();
         return Call.of("POST", "/v1/cluster/join?nonce=" + nonce + "&name="
-                + NodeClient.escape(name) + "&peer="
+                + NodeClient.escape(node.name()) + "&peer="
                 + NodeClient.escape(told.peer().toString()) + "&http="
                 + NodeClient.escape(told.http().toString())
                 + (config.placement().isStandby() ? "&standby=true" : "")).asRepeatable();
@@ -162,7 +162,8 @@ final class Joining {
         return opened;
     }
 
-    private static void createFolder(Path dir, Answer answer) throws StartException {
+    /// Creates the node that a cluster has accepted with this answer.
+    static void createFolder(Path dir, Answer answer) throws StartException {
         var fields = NodeJson.object(answer.body());
         try {
             var members = new ArrayList<Member>();

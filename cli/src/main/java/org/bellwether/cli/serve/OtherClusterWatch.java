@@ -62,8 +62,8 @@ final class OtherClusterWatch {
             if (!other.equals(own)) {
                 return "this node belongs to cluster " + own + ", but the listed node " + node
                         + " serves cluster " + other
-                        + ". Choose the data to keep, and give the nodes"
-                        + " of the other cluster empty volumes";
+                        + ". Choose the data to keep, and move the data directories"
+                        + " of the other cluster aside";
             }
             strangers.remove(node);
         }

@@ -19,14 +19,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import picocli.CommandLine.Option;
 
-/// The option `--rejoin`, for volumes that are kept when a cluster shrinks and used again when it grows.
+/// The option `--rejoin`, for volumes that are kept when a cluster shrinks and used again when it
+/// grows, and for the [Replacement] of a node with a damaged log.
 final class Rejoining {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     @Option(names = "--rejoin",
-            description = "With --join: if this node was removed, delete its data at the next start, and join as a new node. After its removal, the process idles until it is stopped.")
+            description = "With --join: if this node was removed, delete its data at the next start, and join as a new node. After its removal, the process idles until it is stopped. If its log is corrupt, set its data aside and join as a new node, once the others have committed without it.")
     private boolean isEnabled;
+
+    @Option(names = "--rejoin-exit-code", hidden = true,
+            description = "For the systemd unit, which does not restart after exit code 5: use this code instead if the next start would join again.")
+    private int exitCode = Exit.REMOVED;
 
     private volatile @Nullable Server running;
 
@@ -39,6 +44,14 @@ final class Rejoining {
 
     void enable() {
         isEnabled = true;
+    }
+
+    boolean isEnabled() {
+        return isEnabled;
+    }
+
+    int exitCodeAfter(RemovedException removed) {
+        return isEnabled && removed.successor() == null ? exitCode : Exit.REMOVED;
     }
 
     void check(boolean hasContacts) {
@@ -84,7 +97,8 @@ final class Rejoining {
             var cluster = ClusterId.parse(ClusterStatus.of(status).cluster());
             if (RemovedFolder.isSupersededBy(dir, cluster)) return null;
             return answer.node() + " belongs to another cluster, " + cluster
-                    + ". To join that one, stop this node and empty " + dir;
+                    + ". To join that one, stop this node and move the content of " + dir
+                    + " aside";
         } catch (Failure failed) {
             return String.valueOf(failed.getMessage());
         }

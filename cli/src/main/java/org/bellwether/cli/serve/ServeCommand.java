@@ -29,6 +29,7 @@ import org.bellwether.server.config.HeapSizer;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.DamagedFolder;
 import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.server.folder.FolderOwner;
 import org.jspecify.annotations.Nullable;
@@ -82,9 +83,10 @@ public final class ServeCommand implements Runnable {
         try {
             serve(log, output);
         } catch (StartException refused) {
-            throw inLogFormat(log, new Failure(refused.getCause() instanceof RemovedException
-                    ? Exit.REMOVED
-                    : Exit.USAGE, FailureReason.of(refused)));
+            throw inLogFormat(log,
+                    new Failure(refused.getCause() instanceof RemovedException removed
+                            ? options.rejoining.exitCodeAfter(removed)
+                            : Exit.USAGE, FailureReason.of(refused)));
         } catch (Failure failed) {
             throw inLogFormat(log, failed);
         } finally {
@@ -123,10 +125,38 @@ public final class ServeCommand implements Runnable {
                 log.warn("{} belongs to user {}; run the node as that user. Files that root creates"
                         + " go to that user only when the node stops", dir, owner.user());
             }
+            DamagedFolder.finishSettingAside(dir);
+            var damaged = DamagedFolder.withoutLog(dir);
+            if (damaged == null) damaged = serveUnlessDamaged(log, output, owner);
+            if (damaged == null) return;
+            replace(damaged, log);
+            serve(log, output, owner);
+        }
+    }
+
+    /// Returns the damage that prevents the start, or null after the node has run.
+    private @Nullable DamagedFolder serveUnlessDamaged(Logger log, NodeLog output,
+            FolderOwner owner) throws StartException {
+        var dir = options.folder();
+        try {
             options.rejoining.eraseIfRemoved(dir, () -> options.security.contacts(options.join),
                     this::answerAsRemoved, log);
             serve(log, output, owner);
+            return null;
+        } catch (StartException refused) {
+            var damaged = DamagedFolder.causing(dir, refused);
+            if (damaged == null) throw refused;
+            return damaged;
         }
+    }
+
+    private void replace(DamagedFolder damaged, Logger log) throws StartException {
+        if (!options.rejoining.isEnabled()) throw damaged.refusal();
+        var contacts = options.security.contacts(options.join);
+        var addresses = options.addresses(true, contacts.isInvited());
+        var config = addresses.addToNewNode(options.config(addresses));
+        addresses.checkDistinct(config);
+        new Replacement(damaged, newNode(config, contacts), log).run();
     }
 
     private @Nullable WaitingNode answerAsRemoved() throws StartException {
@@ -259,7 +289,7 @@ public final class ServeCommand implements Runnable {
 
     /// The node has already stopped sending. `Runtime.halt` skips the shutdown hook, which would wait for the loop that
     /// calls this method.
-    private static void halt(Logger log, NodeLog output, Throwable why) {
+    private void halt(Logger log, NodeLog output, Throwable why) {
         boolean removed = why instanceof RemovedException;
         if (why instanceof RemovedException replaced && replaced.successor() != null) {
             log.error("{}", why.getMessage());
@@ -273,7 +303,9 @@ public final class ServeCommand implements Runnable {
                             : why.toString());
         }
         output.finish();
-        Runtime.getRuntime().halt(removed ? Exit.REMOVED : Exit.HALTED);
+        Runtime.getRuntime().halt(why instanceof RemovedException removal
+                ? options.rejoining.exitCodeAfter(removal)
+                : Exit.HALTED);
     }
 
     private static void exitAtEof() {

@@ -18,7 +18,8 @@ public interface StartSteps {
         ServerConfig createIn(Path dir) throws StartException;
     }
 
-    /// Changes the configuration that the options have given. Called once.
+    /// Changes the configuration that the options have given. Called again if the node has
+    /// replaced a damaged log, as is [#prepareFolder].
     default ServerConfig adjust(ServerConfig config) {
         return config;
     }

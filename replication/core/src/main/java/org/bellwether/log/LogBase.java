@@ -28,7 +28,7 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
     static final String NAME = "base";
     static final int BYTES = 108;
 
-    private static final int MAGIC = 0x42576273; // "BWbs"
+    static final int MAGIC = 0x42576273; // "BWbs"
     private static final int INDEX = FileHeader.BODY;
     private static final int TERM = 48;
     private static final int OFFSET = 56;

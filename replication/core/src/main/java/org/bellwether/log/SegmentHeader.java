@@ -16,7 +16,7 @@ record SegmentHeader(Identity identity, long baseOffset, Position previous, int 
         long fileBytes) {
     static final int BYTES = 80;
 
-    private static final int MAGIC = 0x42577365; // "BWse"
+    static final int MAGIC = 0x42577365; // "BWse"
     private static final int FIRST_INDEX = FileHeader.BODY;
     private static final int BASE_OFFSET = 48;
     private static final int PREVIOUS_TERM = 56;

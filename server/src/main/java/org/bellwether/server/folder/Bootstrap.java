@@ -205,11 +205,12 @@ public final class Bootstrap {
     private static void refuseTablesWithoutLog(Path dir) throws StartException {
         if (isNode(dir)) return;
         refuseUnfinishedCommand(dir);
-        if (Files.exists(dir.resolve(Tables.FOLDER))) {
-            throw new StartException(dir
-                    + " holds the data of a node, and no log; nothing was changed. If the log is lost,"
-                    + " remove this node from its cluster, and join again with an empty data directory");
-        }
+        if (Files.exists(dir.resolve(Tables.FOLDER)))
+            throw new StartException(describeLostLog(dir) + ". " + RecoveryAdvice.WITHOUT_REJOIN);
+    }
+
+    static String describeLostLog(Path dir) {
+        return dir + " holds the data of a node, and no log; nothing was changed";
     }
 
     /// Refuses a folder without a log in which a command was interrupted that must be repeated.
@@ -217,6 +218,10 @@ public final class Bootstrap {
         if (DataFolder.isRestoreUnfinished(dir)) {
             throw new StartException("a restore into " + dir
                     + " was interrupted: run it again; nothing was changed");
+        }
+        if (new SetAside(dir).isUnfinished()) {
+            throw new StartException("the node in " + dir + " was stopped while it set its data"
+                    + " aside: start it again with --rejoin; nothing was changed");
         }
         if (DataFolder.isRecoveryUnfinished(dir)) {
             throw new StartException("a recovery of " + dir + " was interrupted: run"

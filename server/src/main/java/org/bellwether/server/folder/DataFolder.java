@@ -120,7 +120,8 @@ public final class DataFolder {
     /// Notes that this node was removed from its cluster. Its log may never contain that, because a
     /// removed node receives no more entries.
     public static void writeRemoved(Path dir, RemovedException why) throws IOException {
-        Files.writeString(dir.resolve(REMOVED), why.getMessage() + "\n");
+        // A part of the note would hide the successor, and let `--rejoin` delete the data.
+        AtomicFile.replace(dir.resolve(REMOVED), (why.getMessage() + "\n").getBytes(ISO_8859_1));
     }
 
     /// Returns the removal that the folder has a note about; null if there is none. A note about another node does not
@@ -139,6 +140,19 @@ public final class DataFolder {
         }
     }
 
+    /// Whether a note says that `bell recover` has replaced the node's cluster.
+    ///
+    /// @param node null if it is unknown; then a note about any node counts
+    static boolean wasReplaced(Path dir, @Nullable Identity node) throws IOException {
+        if (node != null) {
+            var removal = readRemoved(dir, node.node());
+            return removal != null && removal.successor() != null;
+        }
+        var note = dir.resolve(REMOVED);
+        return Files.exists(note)
+                && ID.matcher(Files.readString(note, ISO_8859_1)).results().count() > 1;
+    }
+
     public static boolean wasRemoved(Path dir, NodeId node) throws IOException {
         return readRemoved(dir, node) != null;
     }
@@ -155,7 +169,7 @@ public final class DataFolder {
     /// Notes where another process runs as this node, so that the next start can ask there. A single
     /// node would serve until the other process finds it again.
     static void writeDuplicate(Path dir, DuplicateNodeException why) throws IOException {
-        Files.writeString(dir.resolve(DUPLICATE), why.other() + "\n");
+        AtomicFile.replace(dir.resolve(DUPLICATE), (why.other() + "\n").getBytes(ISO_8859_1));
     }
 
     /// Returns null if there is no usable note.

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.DuplicateNodeException;
+import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.Member;
 import org.bellwether.api.Placement;
 import org.bellwether.api.RemovedException;
@@ -187,6 +188,7 @@ public final class NodeFolder implements AutoCloseable {
         try {
             if (!SegmentedLog.exists(folder)) throw noNode(dir);
             var identity = SegmentedLog.identify(folder);
+            LostEntriesNote.requireNone(dir, identity.cluster());
             var log = new SegmentedLog(folder, LogConfig.DEFAULT, identity);
             Recovered recovered;
             try (var _ = Tables.lock(dir)) {
@@ -234,6 +236,8 @@ public final class NodeFolder implements AutoCloseable {
     public void recordReason(Throwable why) throws IOException {
         if (why instanceof RemovedException removed) DataFolder.writeRemoved(dir, removed);
         if (why instanceof DuplicateNodeException other) DataFolder.writeDuplicate(dir, other);
+        if (why instanceof LostEntriesException lost)
+            LostEntriesNote.write(dir, identity.cluster(), lost);
     }
 
     /// Returns where and how another process runs as this node; null if none is found.

@@ -11,12 +11,27 @@ import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the operator what to do about a broken data folder. Advises to discard the folder only if
-/// its content is damaged: on a single node that loses everything since the last backup.
+/// Tells the operator what to do about a broken data folder. Any folder may be the last copy of the
+/// data, so the advice is to move it aside, and never to delete it.
 public final class RecoveryAdvice {
     private static final String CHECK = "`bell check` finds out whether anything is corrupt";
-    private static final String EMPTY_FOLDER = ", and join again with an empty data directory";
-    private static final String BACKUP = "; if it is the only one, restore a backup";
+    private static final String PUT_BACK = "If a file was not mounted, or not copied with the rest,"
+            + " put it back";
+    private static final String SAVE = "`bell backup --dir --partial` saves what is readable, or"
+            + " restore a backup";
+    private static final String NEW_NODE = "move the data directory aside, and start the node with"
+            + " --join";
+    private static final String CORRUPT_TABLES = "`bell check` lists the corruption. Start the node"
+            + " again: it replaces its data from another node. Without a healthy one, " + SAVE;
+
+    /// For a damaged log that the node does not replace by itself.
+    static final String WITHOUT_REJOIN = PUT_BACK + ", and start the node again. To join a working"
+            + " cluster by hand, " + NEW_NODE + ". If the others have no quorum, keep all"
+            + " directories, and run `bell recover` on an intact node. Without one, " + SAVE;
+    static final String LOST_ENTRIES = "keep this directory: it has entries that a majority of the"
+            + " nodes has lost, including acknowledged writes. Stop the other nodes before they"
+            + " accept more writes, and find out what happened to their disks. `bell backup --dir`"
+            + " saves the data of this directory; `bell recover` creates a new cluster from it";
 
     private RecoveryAdvice() {}
 
@@ -25,19 +40,12 @@ public final class RecoveryAdvice {
         return switch (why) {
             // Nothing was changed, and nothing is damaged.
             case StorageCongestedException _ -> null;
-            case StorageDamagedException _ ->
-                "the stored data is corrupt: `bell check` lists the corruption. Remove this node from the"
-                        + " cluster" + EMPTY_FOLDER + BACKUP;
+            case StorageDamagedException _ -> "the stored data is corrupt: " + CORRUPT_TABLES;
             case StorageException tables ->
                 "the stored data could not be read or written: " + tables.getMessage()
                         + ". The data on the disk is unchanged: correct the cause, and start the node"
                         + " again; " + CHECK;
-            case LostEntriesException _ ->
-                "keep this directory: it has entries that a majority of the nodes has lost,"
-                        + " including acknowledged writes. Stop the other nodes before they accept"
-                        + " more writes, and find out what happened to their disks. `bell backup"
-                        + " --dir` saves the data of this directory; `bell recover` creates a new"
-                        + " cluster from it";
+            case LostEntriesException _ -> LOST_ENTRIES;
             case DuplicateNodeException _ -> forDuplicate(null);
             default -> null;
         };
@@ -48,7 +56,7 @@ public final class RecoveryAdvice {
     /// @param http where the other process serves HTTP clients; null if that is unknown
     public static String forDuplicate(@Nullable Address http) {
         return "one of the two data directories is a copy of the other, and only one of them can be used."
-                + " To add a node, join with an empty data directory: `bell serve --join "
+                + " To add a node, join with a new data directory: `bell serve --join "
                 + (http == null ? "HOST:PORT" : http) + " --dir NEW_DIR`. To move the node, stop"
                 + " the other process first, and then copy its directory";
     }
@@ -56,16 +64,18 @@ public final class RecoveryAdvice {
     /// Advice to append to the reason why a node cannot start from its folder.
     static String afterFailedStart(Throwable refusal) {
         return switch (refusal) {
-            case StorageDamagedException _ -> forDamage();
-            case DamagedLogException _ -> forDamage();
+            case StorageDamagedException _ -> ". `bell check` lists the corruption. " + PUT_BACK
+                    + ". A node with a healthy peer replaces its data at its start. Without one, "
+                    + SAVE;
+            case DamagedLogException _ -> forDamagedLog();
             default -> ". Correct the cause, and start the node again; " + CHECK;
         };
     }
 
-    private static String forDamage() {
-        return ". `bell check` lists the corruption. If a file was not mounted, or not copied with the"
-                + " rest, put it back. Otherwise remove the node from its cluster"
-                + EMPTY_FOLDER + BACKUP;
+    static String forDamagedLog() {
+        return ". `bell check` lists the corruption. With --join and --rejoin, the node sets its"
+                + " data aside and joins as a new node, once the others have committed without it. "
+                + WITHOUT_REJOIN;
     }
 
     /// This folder may be the only copy that is left, if the other nodes are lost.
@@ -74,7 +84,8 @@ public final class RecoveryAdvice {
             return ". " + afterReplacement(dir);
         }
         return ". " + dir + " still has the data as of its removal. If that cluster is lost, `bell"
-                + " recover` creates a new one from this data; otherwise the directory can be deleted";
+                + " recover` creates a new one from this data. Delete the directory only"
+                + " while `bell status` shows that the cluster works";
     }
 
     /// Advice for a node whose cluster `bell recover` has replaced.
@@ -88,6 +99,6 @@ public final class RecoveryAdvice {
     public static String forMismatchedTables(Object tables) {
         return ". If " + tables
                 + " was not mounted, or not copied with the rest, put the correct data"
-                + " there. Otherwise remove the node from its cluster" + EMPTY_FOLDER;
+                + " there. Otherwise, if the other nodes have a quorum, " + NEW_NODE;
     }
 }

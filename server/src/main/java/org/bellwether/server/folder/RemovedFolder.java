@@ -20,6 +20,8 @@ public final class RemovedFolder {
 
     /// Whether the directory has a note that its node was removed. A node of a cluster that `bell
     /// recover` has replaced does not count: it may have the only copy of the last writes.
+    ///
+    /// @throws StartException also if the node has entries that its cluster has lost
     public static boolean isRemoved(Path dir) throws StartException {
         if (!Bootstrap.isNode(dir)) return false;
         try (var disk = DataFolder.open(dir)) {
@@ -29,8 +31,10 @@ public final class RemovedFolder {
         }
     }
 
-    private static boolean isRemoved(Path dir, FolderDisk disk) throws IOException {
-        var removal = DataFolder.readRemoved(dir, SegmentedLog.identify(disk).node());
+    private static boolean isRemoved(Path dir, FolderDisk disk) throws IOException, StartException {
+        var identity = SegmentedLog.identify(disk);
+        LostEntriesNote.requireNone(dir, identity.cluster());
+        var removal = DataFolder.readRemoved(dir, identity.node());
         return removal != null && removal.successor() == null;
     }
 

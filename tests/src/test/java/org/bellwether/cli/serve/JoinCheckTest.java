@@ -83,7 +83,7 @@ class JoinCheckTest {
         nodes.start(contact);
         var refusal = assertThrows(StartException.class, () -> start(false)).getMessage();
         assertTrue(refusal.contains(contact.http() + " belongs to another cluster")
-                && refusal.contains("empty the directory"), refusal);
+                && refusal.contains("move the directory aside"), refusal);
     }
 
     @Test

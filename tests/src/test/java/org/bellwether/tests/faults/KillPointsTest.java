@@ -2,6 +2,7 @@ package org.bellwether.tests.faults;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -163,6 +164,39 @@ class KillPointsTest {
             assertEquals(List.of("n1", "n2"), listed(cluster));
             cluster.admit(2);
             cluster.expectEqualTables();
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void nodeWithoutItsBallotJoinsOnceAfterKillsAtEveryStep() throws Exception {
+        try (var cluster = cluster()) {
+            var points = Scenario.REJOINING.points();
+            mark(cluster, points.getFirst());
+            cluster.kill(3);
+            Files.delete(cluster.folder(3).resolve("log/ballot"));
+            for (var point : points) {
+                try (var there = cluster.joinArmed(3, "n3", point, "--rejoin")) {
+                    there.awaitThere();
+                    Await.until("one new node",
+                            () -> hasMembers(cluster, "n1", "n2", "n3", "n3-old"));
+                    cluster.kill(3);
+                }
+            }
+            cluster.join(3, "n3", "--rejoin");
+            cluster.awaitReady(3);
+            Await.until("the old node to go", () -> hasMembers(cluster, "n1", "n2", "n3"));
+            expectMark(cluster, 3, points.getFirst());
+            cluster.expectEqualTables();
+            assertTrue(Files.exists(cluster.folder(3).resolve("set-aside/tables/active")));
+        }
+    }
+
+    private static boolean hasMembers(TestCluster cluster, String... names) {
+        try {
+            return listed(cluster).equals(List.of(names));
+        } catch (IOException notNow) {
+            return false;
         }
     }
 

@@ -57,10 +57,20 @@ class LostEntriesTest {
                 assertTrue(said.contains("keep this directory"), said);
                 assertFalse(said.contains("Exception"), said);
             }
+            try (var again = BellProcess.start("serve", "--dir", cluster.folder(2).toString(),
+                    "--rejoin", "--join", cluster.http(1).toString())) {
+                assertEquals(Exit.USAGE, again.awaitExit(), again::text);
+                assertTrue(again.text().contains("keep this directory"), again::text);
+            }
         }
+        Typed.run(Exit.OK, "backup", dir.resolve("saved").toString(), "--dir",
+                dir.resolve("n2").toString());
         var said = Typed.run(Exit.OK, "recover", "--force", "--dir",
                 dir.resolve("n2").toString());
         assertTrue(said.contains(WRITES + " keys"), said);
+        try (var recovered = BellProcess.start("serve", "--dir", dir.resolve("n2").toString())) {
+            recovered.awaitLine("serving");
+        }
     }
 
     /// The old copy has lost its votes, so it could reuse a term. Entries of both uses would then look the same, so the

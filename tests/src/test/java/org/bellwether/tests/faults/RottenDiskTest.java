@@ -88,7 +88,7 @@ class RottenDiskTest {
             assertTrue(told > 0, "the node read damaged data without an error");
             assertEquals(Exit.HALTED, node.awaitExit(), node::text);
             expectReason(node, "cannot read the stored data: Corruption, ", ".sst");
-            assertTrue(node.text().contains("join again with an empty data directory"), node::text);
+            assertTrue(node.text().contains("replaces its data from another node"), node::text);
         }
     }
 
@@ -121,7 +121,7 @@ class RottenDiskTest {
             // The data is not damaged, so the message must not suggest to delete it.
             assertTrue(node.text().contains("correct the cause, and start the node again"),
                     node::text);
-            assertFalse(node.text().contains("empty data directory"), node::text);
+            assertFalse(node.text().contains("replaces its data"), node::text);
         }
     }
 

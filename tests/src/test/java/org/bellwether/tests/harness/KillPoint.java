@@ -126,6 +126,28 @@ public enum KillPoint {
             "server.folder.NewLogFolder.putInPlace", "",
             "the log of the node is complete, but not renamed"),
 
+    REJOINED_NOTHING_MOVED(Scenario.REJOINING, Role.NEWCOMER, "server.folder.SetAside.begin", "",
+            "the cluster has added a new node, but the corrupt log is still in its place"),
+
+    REJOINED_LOG_NOT_MOVED(Scenario.REJOINING, Role.NEWCOMER, "server.folder.SetAside.move",
+            "server.folder.SetAside.begin",
+            "the directory for the old data exists, but has no log"),
+
+    REJOINED_TABLES_NOT_MOVED(Scenario.REJOINING, Role.NEWCOMER,
+            "server.folder.SetAside.moveTables", "",
+            "the old log is set aside, but the tables are not"),
+
+    REJOINED_ALL_MOVED(Scenario.REJOINING, Role.NEWCOMER,
+            "server.folder.SetAside.deleteIfSpaceIsShort", "",
+            "the old data is set aside, and the directory has neither log nor tables"),
+
+    REJOINED_LOG_NOT_RENAMED(Scenario.REJOINING, Role.NEWCOMER,
+            "server.folder.NewLogFolder.putInPlace", "",
+            "the new log is complete, but not renamed"),
+
+    REJOINED_NOT_FINISHED(Scenario.REJOINING, Role.NEWCOMER, "server.folder.SetAside.finish", "",
+            "the new node has its log, but the old data has its temporary name"),
+
     SNAPSHOT_PART_LEAVES(Scenario.SNAPSHOT, Role.LEADER, "node.snapshots.SnapshotSource.send", "",
             3,
             "the leader has read a part of the snapshot, and is about to send it"),
@@ -166,6 +188,8 @@ public enum KillPoint {
         COMPACTION,
         /// The node joins. Tested one after the other in the same folder.
         JOINING,
+        /// The node has lost its ballot, and has `--rejoin`. Tested one after the other in the same folder.
+        REJOINING,
         /// The node was down for too long, and gets a snapshot. Tested one after the other on the same node.
         SNAPSHOT;
 

@@ -340,8 +340,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Like [#startArmed], for a new node.
-    public Debugger joinArmed(int node, String name, KillPoint point) {
-        return Debugger.arm(run(node, List.of(Debugger.agent(true)), joining(node, name)), point);
+    public Debugger joinArmed(int node, String name, KillPoint point, String... more) {
+        var args = Stream.concat(joining(node, name).stream(), Stream.of(more)).toList();
+        return Debugger.arm(run(node, List.of(Debugger.agent(true)), args), point);
     }
 
     private List<String> joining(int node, String name) {

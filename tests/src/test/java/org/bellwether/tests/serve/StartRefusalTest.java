@@ -170,7 +170,7 @@ class StartRefusalTest {
         Files.delete(dir.resolve("log").resolve("ballot"));
         var text = expectRefusal("ballot", "serve", "--dir", dir.toString());
         assertTrue(text.contains("`bell check`") && text.contains("not copied with the rest")
-                && text.contains("join again with an empty data directory"), text);
+                && text.contains("With --join and --rejoin"), text);
     }
 
     @Test
@@ -198,7 +198,7 @@ class StartRefusalTest {
         var text = expectExit(segment.getFileName().toString(), "serve", "--dir",
                 dir.toString());
         assertTrue(text.contains("offset"), text);
-        assertTrue(text.contains("join again with an empty data directory"), text);
+        assertTrue(text.contains("move the data directory aside"), text);
     }
 
     /// Both clusters have applied the same number of entries.
@@ -226,12 +226,12 @@ class StartRefusalTest {
         Files.writeString(active, good.replace("version 1", "version 3"));
         var damaged = expectRefusal("'active'", "serve", "--dir", dir.toString());
         assertTrue(damaged.contains("is corrupt") && damaged.contains("`bell check`")
-                && damaged.contains("join again with an empty data directory"), damaged);
+                && damaged.contains("saves what is readable"), damaged);
         Files.delete(active);
         Files.createDirectory(active);
         var unreadable = expectRefusal("Is a directory", "serve", "--dir", dir.toString());
         assertTrue(unreadable.contains("Correct the cause"), unreadable);
-        assertFalse(unreadable.contains("empty data directory"), unreadable);
+        assertFalse(unreadable.contains("saves what is readable"), unreadable);
     }
 
     /// No file changes, so the node starts again once the files are restored.

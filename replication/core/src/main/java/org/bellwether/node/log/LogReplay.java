@@ -8,6 +8,7 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.Machine;
+import org.bellwether.node.log.MismatchedTablesException.Kind;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.storage.Storage;
@@ -37,8 +38,9 @@ public final class LogReplay {
         var ours = clusterOf(recovered.memberships().getFirst());
         var theirs = clusterOf(origin.membership());
         if (!ours.equals(theirs)) {
-            throw new MismatchedTablesException("the stored data belongs to cluster " + theirs
-                    + ", but the log belongs to cluster " + ours);
+            throw new MismatchedTablesException(Kind.OF_ANOTHER_CLUSTER,
+                    "the stored data belongs to cluster " + theirs
+                            + ", but the log belongs to cluster " + ours);
         }
         boolean ahead = origin.position().index() > recovered.base().index()
                 && !recovered.holds(origin.position());
@@ -53,11 +55,10 @@ public final class LogReplay {
     ///         have applied
     static void requireLogReachesBackTo(Recovered recovered, long applied) {
         if (applied < recovered.base().index()) {
-            throw new MismatchedTablesException(
+            throw new MismatchedTablesException(Kind.BEHIND,
                     "the storage engine has applied entry " + applied
                             + ", but the log begins after " + recovered.base()
-                            + ": the data does not belong to this log",
-                    true);
+                            + ": the data does not belong to this log");
         }
     }
 
@@ -65,7 +66,7 @@ public final class LogReplay {
     ///         have
     static void requireLogHolds(Recovered recovered, long applied) {
         if (applied > recovered.last().index()) {
-            throw new MismatchedTablesException(
+            throw new MismatchedTablesException(Kind.AHEAD,
                     "the storage engine has applied entry " + applied
                             + ", but the log ends at " + recovered.last());
         }

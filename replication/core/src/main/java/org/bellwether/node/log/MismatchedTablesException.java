@@ -5,19 +5,24 @@ package org.bellwether.node.log;
 public final class MismatchedTablesException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean areBehind;
-
-    MismatchedTablesException(String message) {
-        this(message, false);
+    enum Kind {
+        OF_ANOTHER_CLUSTER, BEHIND, AHEAD
     }
 
-    MismatchedTablesException(String message, boolean areBehind) {
+    private final Kind kind;
+
+    MismatchedTablesException(Kind kind, String message) {
         super(message);
-        this.areBehind = areBehind;
+        this.kind = kind;
     }
 
     /// Whether the tables end before the log begins, so that they have lost data, and not the log.
     public boolean areBehind() {
-        return areBehind;
+        return kind == Kind.BEHIND;
+    }
+
+    /// Whether the tables have applied entries that the log lacks, so that the log has lost data.
+    public boolean areAhead() {
+        return kind == Kind.AHEAD;
     }
 }

@@ -275,7 +275,7 @@ public final class MembershipChanges {
 
     private static String lostItsLog(Membership membership, NodeId node) {
         var member = Objects.requireNonNull(membership.find(node));
-        return "node %s joined with this nonce, and has taken part since: if its log is lost, remove it, and join with an empty data directory"
+        return "node %s joined with this nonce, and has taken part since: if its log is lost, remove it, move its data directory aside, and join again"
                 .formatted(member.name());
     }
 

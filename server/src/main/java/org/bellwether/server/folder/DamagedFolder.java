@@ -1,0 +1,142 @@
+package org.bellwether.server.folder;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import org.bellwether.api.ClusterId;
+import org.bellwether.disk.FolderDisk;
+import org.bellwether.log.DamagedLogException;
+import org.bellwether.log.Identity;
+import org.bellwether.log.LogOwners;
+import org.bellwether.node.log.MismatchedTablesException;
+import org.bellwether.server.config.StartException;
+import org.jspecify.annotations.Nullable;
+
+/// The data directory of a node that has lost entries or its ballot.
+///
+/// Such a node must never run under its old ID: it could vote twice in a term, or help to elect a
+/// leader that lacks acknowledged writes. It can only be replaced by a new node.
+///
+/// @param problem what is wrong, for the operator
+public record DamagedFolder(Path dir, String problem) {
+    /// Returns the damage that shows before the log is opened: a member's log is gone, or is being
+    /// set aside. Otherwise returns null.
+    public static @Nullable DamagedFolder withoutLog(Path dir) throws StartException {
+        var aside = new SetAside(dir);
+        if (aside.isUnfinished() && !Bootstrap.isNode(dir))
+            return new DamagedFolder(dir, "the node in " + dir + " has a corrupt log, and was"
+                    + " stopped while it set its data aside");
+        if (ownerOfTables(dir) == null || DataFolder.isRestoreUnfinished(dir)
+                || Bootstrap.isNode(dir) || DataFolder.isRecoveryUnfinished(dir))
+            return null;
+        return new DamagedFolder(dir, Bootstrap.describeLostLog(dir));
+    }
+
+    /// Returns the damage that has stopped a start; null if the start has failed for another reason.
+    public static @Nullable DamagedFolder causing(Path dir, StartException refused) {
+        for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
+            if (cause instanceof DamagedLogException) {
+                return new DamagedFolder(dir, "the log in " + dir
+                        + " is corrupt, nothing was changed: " + cause.getMessage());
+            }
+            if (cause instanceof MismatchedTablesException tables && tables.areAhead())
+                return new DamagedFolder(dir,
+                        "cannot start from " + dir + ": " + cause.getMessage());
+        }
+        return null;
+    }
+
+    /// Returns the problem with the ways out, for a node that cannot replace itself.
+    public StartException refusal() {
+        return new StartException(problem + RecoveryAdvice.forDamagedLog());
+    }
+
+    /// Like [#refusal], for a node that has `--rejoin`.
+    public StartException refusalBecause(String obstacle) {
+        return new StartException(problem + ". The node cannot join again by itself, because "
+                + obstacle + ". " + waysOut());
+    }
+
+    /// Returns what an operator can do if the node cannot join again by itself.
+    public String waysOut() {
+        return RecoveryAdvice.WITHOUT_REJOIN;
+    }
+
+    /// Returns the cluster that must commit an entry without this node, before [#setAside].
+    ///
+    /// @throws StartException if an operator must decide what happens to the data
+    public ClusterId cluster() throws StartException {
+        try {
+            var aside = new SetAside(dir);
+            if (aside.isUnfinished()) return aside.cluster();
+            if (DataFolder.hasNoLog(dir)) return clusterOf(Set.of());
+            try (var disk = DataFolder.open(dir)) {
+                return clusterOf(LogOwners.in(disk));
+            }
+        } catch (IOException broken) {
+            throw cannotUse(broken);
+        }
+    }
+
+    private ClusterId clusterOf(Set<Identity> owners) throws IOException, StartException {
+        var clusters = new HashSet<ClusterId>();
+        owners.forEach(owner -> clusters.add(owner.cluster()));
+        var ofTables = ownerOfTables(dir);
+        if (ofTables != null) clusters.add(ofTables);
+        if (clusters.isEmpty()) throw refusalBecause("no readable file names its cluster");
+        if (clusters.size() > 1 || owners.size() > 1)
+            throw refusalBecause("its files belong to different nodes");
+        var cluster = clusters.iterator().next();
+        LostEntriesNote.requireNone(dir, cluster);
+        if (DataFolder.wasReplaced(dir, owners.stream().findAny().orElse(null)))
+            throw refusalBecause("`bell recover` has replaced its cluster");
+        if (new SetAside(dir).tablesEntries().isEmpty())
+            throw refusalBecause(dir.resolve(Tables.FOLDER) + " is missing or empty");
+        return cluster;
+    }
+
+    private static @Nullable ClusterId ownerOfTables(Path dir) {
+        return TablesOwner.readIfIntact(dir.resolve(Tables.FOLDER));
+    }
+
+    /// Makes room for a new node. After a crash, the call can be repeated.
+    ///
+    /// @param committed the cluster that has committed an entry without this node
+    /// @return where the old data is; null if it was deleted, because the new node needs its space
+    public @Nullable Path setAside(ClusterId committed) throws StartException {
+        var aside = new SetAside(dir);
+        try {
+            if (!aside.isUnfinished()) {
+                try (var disk = DataFolder.open(dir); var _ = Tables.lock(dir)) {
+                    requireUnchanged(disk, committed);
+                    aside.begin(committed);
+                }
+            }
+            return aside.moveRest();
+        } catch (IOException broken) {
+            throw cannotUse(broken);
+        }
+    }
+
+    /// The directory is not locked while the node waits, so that an operator can work on it.
+    private void requireUnchanged(FolderDisk disk, ClusterId expected)
+            throws IOException, StartException {
+        if (!clusterOf(LogOwners.in(disk)).equals(expected))
+            throw new StartException(dir + " has changed meanwhile; start the node again");
+    }
+
+    /// Takes the last step of [#setAside], if it is due: the directory has its new node.
+    public static void finishSettingAside(Path dir) throws StartException {
+        var aside = new SetAside(dir);
+        try {
+            if (aside.isUnfinished() && Bootstrap.isNode(dir)) aside.finish();
+        } catch (IOException broken) {
+            throw new StartException("cannot use " + dir + ": " + broken.getMessage(), broken);
+        }
+    }
+
+    private StartException cannotUse(IOException broken) {
+        return refusalBecause("it cannot use its directory: " + broken.getMessage());
+    }
+}

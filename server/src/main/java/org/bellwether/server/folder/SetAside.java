@@ -1,0 +1,145 @@
+package org.bellwether.server.folder;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import org.bellwether.api.ClusterId;
+import org.bellwether.disk.Folders;
+import org.bellwether.log.LogConfig;
+import org.jspecify.annotations.Nullable;
+
+/// Moves a node's data into `set-aside`, which has the layout of a data directory. Only the latest
+/// such copy is kept.
+///
+/// The copy is called `set-aside.new` until the new node has its log. The old log moves first, so
+/// `set-aside.new/log` tells a start after a crash that the old node is gone, that the directory is
+/// not empty, and that any other log is the new node's.
+///
+/// If `tables` is a mount point or a link, its files stay on their disk, in `tables/set-aside`, and
+/// the copy links to them.
+final class SetAside {
+    static final String NAME = "set-aside";
+    private static final Set<String> NO_DATA = Set.of(NAME, "lock", "lost+found");
+
+    private final Path dir;
+    private final Path tables;
+    private final Path unfinished;
+    private final ToLongFunction<Path> freeBytes;
+
+    SetAside(Path dir) {
+        this(dir, path -> path.toFile().getUsableSpace());
+    }
+
+    /// @param freeBytes returns the free space on the disk of a directory
+    SetAside(Path dir, ToLongFunction<Path> freeBytes) {
+        this.dir = dir;
+        this.tables = dir.resolve(Tables.FOLDER);
+        this.unfinished = dir.resolve(NAME + ".new");
+        this.freeBytes = freeBytes;
+    }
+
+    boolean isUnfinished() {
+        return Files.exists(unfinished.resolve(DataFolder.LOG), NOFOLLOW_LINKS);
+    }
+
+    /// Returns the cluster of an unfinished copy.
+    ClusterId cluster() throws IOException {
+        var cluster = TablesOwner.read(unfinished);
+        if (cluster == null) throw new IOException(unfinished + " does not name its cluster");
+        return cluster;
+    }
+
+    /// Deletes the earlier copy, and moves the log.
+    void begin(ClusterId cluster) throws IOException {
+        Folders.delete(dir.resolve(NAME));
+        Folders.delete(tables.resolve(NAME));
+        Folders.sync(tables);
+        Folders.create(unfinished);
+        TablesOwner.write(unfinished, cluster);
+        move(dir.resolve(DataFolder.LOG), unfinished);
+    }
+
+    /// Returns the final name of the copy; null if its data was deleted for lack of space.
+    @Nullable
+    Path moveRest() throws IOException {
+        moveTables();
+        return deleteIfSpaceIsShort() ? null : dir.resolve(NAME);
+    }
+
+    private void moveTables() throws IOException {
+        var copy = unfinished.resolve(Tables.FOLDER);
+        if (!Files.exists(copy, NOFOLLOW_LINKS) && !renameTables(copy)) {
+            Folders.create(tables.resolve(NAME));
+            Files.createSymbolicLink(copy, Path.of("..", Tables.FOLDER, NAME));
+        }
+        Folders.sync(unfinished);
+        Folders.sync(dir);
+        if (!Files.isSymbolicLink(copy)) return;
+        for (var entry : tablesEntries())
+            move(entry, tables.resolve(NAME));
+    }
+
+    private boolean renameTables(Path copy) {
+        if (Files.isSymbolicLink(tables)) return false;
+        try {
+            Files.move(tables, copy, StandardCopyOption.ATOMIC_MOVE);
+            return true;
+        } catch (IOException mountPoint) {
+            return false;
+        }
+    }
+
+    /// Returns the files and directories of the storage engine.
+    List<Path> tablesEntries() throws IOException {
+        if (!Files.isDirectory(tables)) return List.of();
+        return entriesOf(tables).stream()
+                .filter(entry -> !NO_DATA.contains(entry.getFileName().toString())).toList();
+    }
+
+    /// The new node needs as much space as the old one, and the cluster has all committed data.
+    private boolean deleteIfSpaceIsShort() throws IOException {
+        var oldLog = unfinished.resolve(DataFolder.LOG);
+        var oldTables = unfinished.resolve(Tables.FOLDER).toRealPath();
+        long forLog = bytesIn(oldLog) + LogConfig.DEFAULT.freeFloorBytes();
+        if (freeBytes.applyAsLong(dir) >= forLog
+                && freeBytes.applyAsLong(oldTables) >= forLog + bytesIn(oldTables))
+            return false;
+        // The two directories stay, because they record the progress.
+        for (var folder : List.of(oldTables, oldLog)) {
+            for (var entry : entriesOf(folder))
+                Folders.delete(entry);
+        }
+        return true;
+    }
+
+    /// Called when the new node has its log.
+    void finish() throws IOException {
+        Renames.run(renames -> renames.rename(unfinished, dir.resolve(NAME)));
+    }
+
+    private static void move(Path entry, Path folder) throws IOException {
+        Renames.run(renames -> renames.rename(entry, folder.resolve(entry.getFileName())));
+    }
+
+    private static List<Path> entriesOf(Path folder) throws IOException {
+        try (var entries = Files.list(folder)) {
+            return entries.toList();
+        }
+    }
+
+    private static long bytesIn(Path folder) throws IOException {
+        try (var all = Files.walk(folder)) {
+            return all.mapToLong(each -> each.toFile().length()).sum();
+        } catch (UncheckedIOException unreadable) {
+            throw unreadable.getCause();
+        }
+    }
+}

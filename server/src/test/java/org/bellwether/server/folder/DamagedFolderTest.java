@@ -1,0 +1,160 @@
+package org.bellwether.server.folder;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.bellwether.api.ClusterId;
+import org.bellwether.api.LostEntriesException;
+import org.bellwether.api.RemovedException;
+import org.bellwether.disk.Folders;
+import org.bellwether.server.LocalServers;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.storage.CommitMetadata;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DamagedFolderTest {
+    private static final ClusterId OTHER = new ClusterId(new UUID(1, 1));
+
+    @TempDir
+    Path root;
+    private ServerConfig config;
+    private Path dir;
+    private ClusterId cluster;
+
+    @BeforeEach
+    void runANode() throws StartException {
+        config = new LocalServers(root).inMemory(1);
+        dir = config.dir();
+        LocalServers.startSingle(config).close();
+        cluster = Objects.requireNonNull(Bootstrap.cluster(dir));
+    }
+
+    private DamagedFolder withoutBallot() throws IOException {
+        Files.delete(dir.resolve("log/ballot"));
+        return Objects.requireNonNull(DamagedFolder.causing(dir, refusedStart()));
+    }
+
+    private StartException refusedStart() {
+        return assertThrows(StartException.class, () -> LocalServers.startExisting(config));
+    }
+
+    private static void expectRefusal(DamagedFolder damaged, String words) {
+        var refusal = assertThrows(StartException.class, damaged::cluster).getMessage();
+        assertTrue(refusal.contains(words), refusal);
+    }
+
+    @Test
+    void segmentsNameTheClusterWithoutTheBallot() throws Exception {
+        Files.writeString(dir.resolve("tables/cluster"), "garbled");
+        assertEquals(cluster, withoutBallot().cluster());
+    }
+
+    @Test
+    void tablesNameTheClusterWithoutTheLog() throws Exception {
+        assertNull(DamagedFolder.withoutLog(dir));
+        Folders.delete(dir.resolve("log"));
+        assertEquals(cluster, Objects.requireNonNull(DamagedFolder.withoutLog(dir)).cluster());
+        assertFalse(Files.exists(dir.resolve("log")));
+        DataFolder.markRestore(dir);
+        assertNull(DamagedFolder.withoutLog(dir));
+    }
+
+    @Test
+    void tablesAheadOfTheLogAreDamage() throws Exception {
+        try (var tables = Tables.open(dir, StorageKind.MEMORY)) {
+            tables.storage().commit(List.of(), CommitMetadata.NONE.withAppliedIndex(1000));
+            try (var now = tables.storage().view()) {
+                tables.storage().flush(now);
+            }
+        }
+        var refused = refusedStart();
+        assertNotNull(DamagedFolder.causing(dir, refused), refused::getMessage);
+    }
+
+    @Test
+    void filesOfTwoClustersNeedAnOperator() throws Exception {
+        var damaged = withoutBallot();
+        TablesOwner.write(dir.resolve("tables"), OTHER);
+        expectRefusal(damaged, "different nodes");
+    }
+
+    @Test
+    void unmountedTablesNeedAnOperator() throws Exception {
+        var damaged = withoutBallot();
+        Folders.delete(dir.resolve("tables"));
+        Files.createDirectory(dir.resolve("tables"));
+        expectRefusal(damaged, "is missing or empty");
+    }
+
+    @Test
+    void nodeOfAReplacedClusterKeepsItsData() throws Exception {
+        DataFolder.writeRemoved(dir, new RemovedException(RemovedFolder.nodeIn(dir), OTHER));
+        expectRefusal(withoutBallot(), "has replaced its cluster");
+    }
+
+    @Test
+    void lostEntriesAreNeitherErasedNorSetAside() throws Exception {
+        DataFolder.writeRemoved(dir, new RemovedException(RemovedFolder.nodeIn(dir)));
+        LostEntriesNote.write(dir, cluster, new LostEntriesException(5, 2, 9));
+        assertThrows(StartException.class, () -> RemovedFolder.erase(dir));
+        var damaged = withoutBallot();
+        expectRefusal(damaged, "keep this directory");
+        assertThrows(StartException.class, () -> damaged.setAside(cluster));
+        assertTrue(Files.exists(dir.resolve("tables/cluster")));
+    }
+
+    @Test
+    void directoryOfAnotherClusterIsNotSetAside() throws Exception {
+        var damaged = withoutBallot();
+        assertThrows(StartException.class, () -> damaged.setAside(OTHER));
+        assertTrue(Files.exists(dir.resolve("log")));
+    }
+
+    @Test
+    void copyReplacesTheEarlierOne_andAnUnfinishedOneIsNotEmpty() throws Exception {
+        var earlier = Files.createDirectories(dir.resolve("set-aside/log"));
+        assertEquals(dir.resolve("set-aside"), withoutBallot().setAside(cluster));
+        assertFalse(Files.exists(earlier));
+        assertEquals(cluster, TablesOwner.read(dir.resolve("set-aside.new/tables")));
+        assertThrows(StartException.class, () -> Bootstrap.nonce(config));
+        assertEquals(cluster, Objects.requireNonNull(DamagedFolder.withoutLog(dir)).cluster());
+    }
+
+    @Test
+    void tablesOnAnotherDiskStayThere() throws Exception {
+        var tables = dir.resolve("tables");
+        var disk = Files.move(tables, root.resolve("disk"));
+        Files.createSymbolicLink(tables, disk);
+        var damaged = withoutBallot();
+        damaged.setAside(cluster);
+        // As after a crash in the middle.
+        Files.move(disk.resolve("set-aside/cluster"), disk.resolve("cluster"));
+        damaged.setAside(cluster);
+        assertTrue(Files.isSymbolicLink(tables));
+        assertEquals(List.of(), new SetAside(dir).tablesEntries());
+        assertEquals(cluster, TablesOwner.read(dir.resolve("set-aside.new/tables")));
+    }
+
+    @Test
+    void copyGivesWayIfSpaceIsShort() throws Exception {
+        var aside = new SetAside(dir, _ -> 1 << 20);
+        aside.begin(cluster);
+        assertNull(aside.moveRest());
+        assertNull(TablesOwner.read(dir.resolve("set-aside.new/tables")));
+        assertTrue(aside.isUnfinished());
+    }
+}
