@@ -91,8 +91,10 @@ public record DamagedFolder(Path dir, String problem) {
         LostEntriesNote.requireNone(dir, cluster);
         if (DataFolder.wasReplaced(dir, owners.stream().findAny().orElse(null)))
             throw refusalBecause("`bell recover` has replaced its cluster");
-        if (new SetAside(dir).tablesEntries().isEmpty())
-            throw refusalBecause(dir.resolve(Tables.FOLDER) + " is missing or empty");
+        // The mount point of a volume that is not mounted is an empty directory.
+        var tables = dir.resolve(Tables.FOLDER);
+        if (Tables.kindOf(tables) == null && !TablesOwner.exists(tables))
+            throw refusalBecause(tables + " is missing or empty");
         return cluster;
     }
 

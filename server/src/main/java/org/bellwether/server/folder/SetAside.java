@@ -99,7 +99,6 @@ final class SetAside {
 
     /// Returns the files and directories of the storage engine.
     List<Path> tablesEntries() throws IOException {
-        if (!Files.isDirectory(tables)) return List.of();
         return entriesOf(tables).stream()
                 .filter(entry -> !NO_DATA.contains(entry.getFileName().toString())).toList();
     }

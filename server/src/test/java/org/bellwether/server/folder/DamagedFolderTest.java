@@ -96,7 +96,7 @@ class DamagedFolderTest {
     void unmountedTablesNeedAnOperator() throws Exception {
         var damaged = withoutBallot();
         Folders.delete(dir.resolve("tables"));
-        Files.createDirectory(dir.resolve("tables"));
+        Files.createDirectories(dir.resolve("tables/native"));
         expectRefusal(damaged, "is missing or empty");
     }
 
