@@ -14,6 +14,7 @@ import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Raft;
 import org.bellwether.simulation.clients.JobClients;
 import org.bellwether.simulation.clients.Workload;
+import org.bellwether.simulation.cluster.DiskDamage;
 import org.bellwether.simulation.cluster.SimulatedNetwork;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.invariants.Invariants;
@@ -42,6 +43,7 @@ final class ScriptedCluster {
     final ClusterConfig config;
     final List<SimulatedNode> nodes;
     final Chance chance;
+    final DiskDamage damage;
     final DirectedClients clients;
     /// All other nodes restart by themselves.
     private final Set<Integer> heldDown = new HashSet<>();
@@ -65,7 +67,8 @@ final class ScriptedCluster {
     }
 
     ScriptedCluster(SimulatedNode.Environment environment, List<SimulatedNode> nodes, Chance chance,
-            DirectedClients clients) {
+            DiskDamage damage, DirectedClients clients) {
+        this.damage = damage;
         this.world = environment.world();
         this.network = environment.network();
         this.invariants = environment.invariants();

@@ -28,6 +28,7 @@ import org.bellwether.simulation.clients.Pipelines;
 import org.bellwether.simulation.clients.ScriptWorkload;
 import org.bellwether.simulation.clients.TxnClients;
 import org.bellwether.simulation.clients.Workload;
+import org.bellwether.simulation.cluster.DiskDamage;
 import org.bellwether.simulation.cluster.FaultInjector;
 import org.bellwether.simulation.cluster.SimulatedNetwork;
 import org.bellwether.simulation.cluster.SimulatedNode;
@@ -72,6 +73,7 @@ public final class Simulation {
     private final SimulatedNetwork network;
     private final Invariants invariants;
     private final List<SimulatedNode> nodes = new ArrayList<>();
+    private final DiskDamage damage;
     private final FaultInjector faultInjector;
     private final Workload workload;
     private final Accounts accounts;
@@ -145,7 +147,10 @@ public final class Simulation {
             nodes.add(node);
             clocks.add(clock);
         }
+
+        this.damage = new DiskDamage(world, new Chance(~seed), nodes, invariants);
         this.faultInjector = new FaultInjector(world, chance.split(), network, nodes, invariants,
+                damage,
                 plan.meanNanosBetweenFaults());
         this.workload = new Workload(world, chance.split(), nodes, invariants, plan.mix());
         var language = wiring.language();
@@ -177,7 +182,7 @@ public final class Simulation {
         this.isHealthy = has(ClientKind.HEALTHY_JOBS);
         boolean hasJobs = isHealthy || has(ClientKind.JOBS);
         this.jobClients = hasJobs ? new JobClients(world, chance.split(), nodes, isHealthy) : null;
-        this.scripted = new ScriptedCluster(site, nodes, chance.split(),
+        this.scripted = new ScriptedCluster(site, nodes, chance.split(), damage,
                 new ScriptedCluster.DirectedClients(workload, jobClients));
     }
 
@@ -196,6 +201,7 @@ public final class Simulation {
         else
             missedStep = play(scenario);
         faultInjector.stop();
+        damage.finish();
         if (jobClients != null) jobClients.stop();
         wallClocks.stop();
         // Otherwise a field may expire only after a day.
@@ -259,6 +265,7 @@ public final class Simulation {
         long deadline = world.now() + HEALING_MAX;
         await(deadline, "all joining nodes are members, and all wiped nodes are removed",
                 faultInjector::isMembershipSettled);
+        await(deadline, "all damaged tables are replaced", damage::isRepaired);
         awaitApplied(deadline, "a write through every node is applied",
                 (node, done) -> workload.writeThrough(node, "last" + node.index(), done));
         awaitApplied(deadline, "a linearizable read on every node is answered",

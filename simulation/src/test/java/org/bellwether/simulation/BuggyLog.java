@@ -2,17 +2,26 @@ package org.bellwether.simulation;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import org.bellwether.disk.Disk;
+import org.bellwether.log.DamagedLogException;
+import org.bellwether.log.Identity;
+import org.bellwether.log.LogConfig;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
+import org.bellwether.log.SegmentedLog;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Synced;
+import org.bellwether.simulation.invariants.ObservedLog;
+import org.bellwether.simulation.world.Chance;
+import org.bellwether.simulation.world.SimulatedDisk;
 
 /// The real log behind a wrapper that breaks one promise of [LogStore].
 abstract class BuggyLog implements LogStore {
-    final LogStore real;
+    LogStore real;
 
     private BuggyLog(LogStore real) {
         this.real = real;
@@ -45,6 +54,32 @@ abstract class BuggyLog implements LogStore {
                 return ++syncs % 4 == 0 ? real.sync() : new Synced(last, ballot);
             }
         };
+    }
+
+    /// Replaces a damaged log by a new one, as if it could be repaired like the tables.
+    static LogStore forgetsDamagedLog(LogStore observed) {
+        return new BuggyLog(observed) {
+            @Override
+            public Recovered open() throws IOException {
+                try {
+                    return real.open();
+                } catch (DamagedLogException damaged) {
+                    real = emptyLogFor((ObservedLog) observed);
+                    return real.open();
+                }
+            }
+        };
+    }
+
+    private static LogStore emptyLogFor(ObservedLog old) throws IOException {
+        var membership = Objects.requireNonNull(old.invariants().committedMembership());
+        var identity = new Identity(membership.members().get(old.node()).id(),
+                membership.cluster());
+        var disk = new SimulatedDisk(old.world(), new Chance(1), old.node(), 100);
+        var config = new LogConfig(2 * Disk.BLOCK_BYTES, 4096, 4096);
+        SegmentedLog.create(disk, config, identity, membership.bootstrapEntry());
+        return new ObservedLog(old.node(), new SegmentedLog(disk, config, identity),
+                old.invariants(), old.world());
     }
 
     /// Stores the term without the vote.

@@ -80,7 +80,10 @@ class SimulationTest {
             FaultCounts.Kind.SEQUENCES_STOPPED, FaultCounts.Kind.SEQUENCES_UNKNOWN,
             FaultCounts.Kind.SEQUENCES_CHAINED, FaultCounts.Kind.STEPS_DECLINED,
             FaultCounts.Kind.PIPELINES_ENDED, FaultCounts.Kind.PIPELINES_RESUMED,
-            FaultCounts.Kind.PIPELINES_CHECKED, FaultCounts.Kind.FORWARDS_DROPPED);
+            FaultCounts.Kind.PIPELINES_CHECKED, FaultCounts.Kind.FORWARDS_DROPPED,
+            FaultCounts.Kind.BAD_BLOCKS, FaultCounts.Kind.DAMAGED_TABLE_FILES,
+            FaultCounts.Kind.PLACEHOLDERS, FaultCounts.Kind.DISTURBED_REPAIRS,
+            FaultCounts.Kind.DAMAGED_LOGS);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)

@@ -39,6 +39,7 @@ public final class FaultInjector {
     private boolean quickRestart;
     private boolean corrupted;
     private final Invariants invariants;
+    private final DiskDamage damage;
     private final Set<SimulatedNode> joining = new LinkedHashSet<>();
     /// Nodes that stay down until their disk was replaced.
     private final Set<SimulatedNode> heldDown = new LinkedHashSet<>();
@@ -53,7 +54,7 @@ public final class FaultInjector {
                 4), //
         REMOVE(3), VOTERS(4), CORRUPT_TABLES(3), SET_WALL_CLOCK(3), WIPE(4), RESTORE_DISKS(4), //
         CONGEST_TABLES(4), SLOW_COMMITS(4), SLOW_PROCESSOR(3), REPORT_LATE(3), //
-        SLOW_LINKS(4), BREAK_LINK(3);
+        SLOW_LINKS(4), BREAK_LINK(3), BAD_BLOCK(4), DAMAGE_TABLE_FILE(4), DAMAGE_LOG(3);
 
         private final int weight;
 
@@ -64,7 +65,7 @@ public final class FaultInjector {
 
     public FaultInjector(World world, Chance chance, SimulatedNetwork network,
             List<SimulatedNode> nodes,
-            Invariants invariants, long meanNanosBetween) {
+            Invariants invariants, DiskDamage damage, long meanNanosBetween) {
         invariants.watch(this::voted, this::elected);
         invariants.watchTruncations(this::truncates);
         this.world = world;
@@ -73,6 +74,7 @@ public final class FaultInjector {
         this.network = network;
         this.nodes = nodes;
         this.meanNanosBetween = meanNanosBetween;
+        this.damage = damage;
         // Each run uses a random part of the faults; otherwise the harshest ones would hide the
         // effects of the others.
         for (var fault : Fault.values()) {
@@ -217,7 +219,8 @@ public final class FaultInjector {
                 change(new Command.SetLeaseReads(chance.percent(70)));
             }
             case CORRUPT_TABLES -> corrupt(victim);
-            case WIPE -> wipe(victim);
+            case BAD_BLOCK, DAMAGE_TABLE_FILE -> damageTables(victim, fault == Fault.BAD_BLOCK);
+            case WIPE, DAMAGE_LOG -> wipe(victim, fault == Fault.DAMAGE_LOG);
             case RESTORE_DISKS -> {
                 var copy = victim.copyDisks();
                 if (copy != null) restoreSoon(victim, copy, RESTORE_TRIES);
@@ -257,19 +260,35 @@ public final class FaultInjector {
         if (other != victim && chance.percent(50)) partition(Fault.ISOLATE, other.index());
     }
 
-    /// A machine loses its disk and gets an empty one. This requires that a majority keeps its
+    /// Sometimes a second node is damaged at the same time, or the repair is disturbed.
+    private void damageTables(SimulatedNode victim, boolean isBlock) {
+        for (var node : chance.percent(30) ? List.of(victim, anyUp()) : List.of(victim)) {
+            if (heldDown.contains(node)) continue;
+            boolean isDamaged = isBlock ? damage.damageBlock(node) : damage.damageFile(node);
+            if (isDamaged && chance.percent(30))
+                damage.disturbRepair(node, () -> over || heldDown.contains(node));
+        }
+    }
+
+    /// A machine loses its disk and gets an empty one, or sets a damaged log aside after a start has
+    /// refused it. This requires that a majority keeps its
     /// disks, else the cluster is lost. The machine is down for long enough that all nodes know it:
     /// a node that counts as alive could become a voter, or be needed for the removal of another
     /// one.
-    private void wipe(SimulatedNode victim) {
+    private void wipe(SimulatedNode victim, boolean damagesLog) {
         if (!victim.isMember() || !heldDown.isEmpty() || !invariants.canLose(victim.index()))
             return;
         heldDown.add(victim);
         victim.crash(chance.percent(50));
+        if (damagesLog) {
+            victim.damageLog();
+            victim.start();
+        }
         world.after(chance.between(DOWN_BEFORE_WIPE_MIN, 3 * DOWN_BEFORE_WIPE_MIN), () -> {
             if (!heldDown.remove(victim) || victim.isUp()) return;
             var was = victim.id();
             if (was == null || !victim.isMember() || !invariants.canLose(victim.index())) {
+                victim.undoLogDamage();
                 victim.start();
                 return;
             }
@@ -287,6 +306,7 @@ public final class FaultInjector {
         world.after(chance.between(50 * World.MILLI, 600 * World.MILLI), () -> {
             if (over || triesLeft == 0 || !copy.node().equals(victim.id())) return;
             if (!victim.isReady() || !victim.isMember() || heldDown.contains(victim)
+                    || victim.decay().isDamaged()
                     || !invariants.canRestore(victim.index(), copy.known())) {
                 restoreSoon(victim, copy, triesLeft - 1);
                 return;
@@ -465,6 +485,7 @@ public final class FaultInjector {
         network.stopFaults();
         for (var node : nodes) {
             node.disks().heal();
+            node.undoLogDamage();
             if (!node.isUp())
                 world.after(chance.between(World.MILLI, 50 * World.MILLI), node::start);
         }

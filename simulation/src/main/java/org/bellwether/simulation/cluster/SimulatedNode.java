@@ -15,6 +15,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Placement;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Result;
+import org.bellwether.log.DamagedLogException;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -33,12 +34,16 @@ import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.CorruptibleStorage;
 import org.bellwether.simulation.world.FailureText;
 import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.LogDecay;
 import org.bellwether.simulation.world.NodeDisks;
 import org.bellwether.simulation.world.SimulatedDisk;
 import org.bellwether.simulation.world.SimulatedLoop;
+import org.bellwether.simulation.world.TableDecay;
 import org.bellwether.simulation.world.World;
 import org.bellwether.storage.MemoryStorage;
+import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.storage.TableDamage;
 import org.jspecify.annotations.Nullable;
 
 /// A machine with disks and a clock, on which one [SimulatedProcess] after the other starts and ends.
@@ -56,6 +61,9 @@ public final class SimulatedNode {
     private final Chance chance;
     private final NodeDisks disks;
     private final SimulatedDisk disk;
+    private TableDecay decay;
+    /// The log before it was damaged; null unless a start may refuse it.
+    private @Nullable Map<String, byte[]> intactLog;
     private final SimulatedLoop.Clock clock;
     private final List<Runnable> onDeath = new ArrayList<>();
     private Runnable afterDeath = () -> {
@@ -85,6 +93,7 @@ public final class SimulatedNode {
         this.chance = chance;
         this.disks = disks;
         this.disk = disks.log();
+        this.decay = new TableDecay(disks.tables());
         this.clock = clock;
         this.joinRequests = new JoinRequests(site.world(), chance, index, this::isOutsider,
                 this::joined);
@@ -182,6 +191,27 @@ public final class SimulatedNode {
         return disks;
     }
 
+    public TableDecay decay() {
+        return decay;
+    }
+
+    /// Cuts the power, and damages the log.
+    public void damageLog() {
+        crash(true);
+        disks.losePower();
+        environment.world().counts().count(FaultCounts.Kind.DAMAGED_LOGS);
+        intactLog = disk.copy();
+        LogDecay.damage(disk, chance);
+    }
+
+    /// Puts the files of a log back that no process has used since its damage.
+    public void undoLogDamage() {
+        if (intactLog == null) return;
+        crash(true);
+        disk.restore(intactLog);
+        intactLog = null;
+    }
+
     /// Replaces the disks of a stopped machine by empty ones. The machine must not return as the
     /// same node.
     public void wipe() {
@@ -192,6 +222,8 @@ public final class SimulatedNode {
         world.note(index, "has an empty disk", before.self().id(), ++wipes);
         world.counts().count(FaultCounts.Kind.WIPES);
         disks.wipe();
+        decay = new TableDecay(disks.tables());
+        intactLog = null;
         try {
             new SegmentedLog(disk, environment.logConfig(), identity(before)).open();
             world.violated("n" + (index + 1) + " restarts with an empty disk as if nothing"
@@ -204,10 +236,10 @@ public final class SimulatedNode {
         environment.invariants().wiped(index);
     }
 
-    /// Returns null if the machine is not a member.
+    /// Returns null if the machine is not a member, or has damaged files.
     public @Nullable Copy copyDisks() {
         var id = id();
-        if (id == null || !isMember()) return null;
+        if (id == null || !isMember() || intactLog != null || decay.isDamaged()) return null;
         return new Copy(id, disks.log().copy(), disks.tables().copy(),
                 environment.invariants().copyOf(index));
     }
@@ -251,7 +283,7 @@ public final class SimulatedNode {
         }
         var placed = new JoinRecord(record.self().withPlacement(placement), record.contacts());
         var process = new SimulatedProcess(environment,
-                new SimulatedProcess.Host(index, chance, disks, clock),
+                new SimulatedProcess.Host(index, chance, disks, decay, clock),
                 new SimulatedProcess.Start(identity(record), placed, tables, machineVersion()),
                 new SimulatedProcess.Listeners(this::afterTurn, this::halted));
         running = process;
@@ -300,7 +332,7 @@ public final class SimulatedNode {
     /// If the tables cannot be read, the process ends and is started again later.
     private @Nullable MemoryStorage openTables() {
         try {
-            var tables = new MemoryStorage(disks.tables());
+            var tables = loadTables();
             environment.invariants().tablesFound(index, tables);
             return tables;
         } catch (StorageException refused) {
@@ -314,17 +346,31 @@ public final class SimulatedNode {
         }
     }
 
+    /// Decides like the server of a node with peers.
+    private MemoryStorage loadTables() {
+        var damage = decay.note();
+        try {
+            if (damage == null || damage.allowsServing()) return new MemoryStorage(disks.tables());
+        } catch (StorageDamagedException unreadable) {
+            if (!decay.isDamaged()) throw unreadable;
+            damage = TableDamage.unusable(unreadable);
+        }
+        environment.world().counts().count(FaultCounts.Kind.PLACEHOLDERS);
+        return MemoryStorage.placeholder(disks.tables(), Limits.HEAP_BYTES_MIN, damage);
+    }
+
     private void afterTurn() {
         if (running == null) return;
         var raft = running.isReady() ? running.node.raft() : null;
         environment.invariants().check(index, raft);
         if (raft != null) {
+            intactLog = null;
             environment.world().note(index, "turn", null, raft.term() * 31 + raft.commitIndex() * 7
                     + raft.last().index() * 3 + (raft.leads() ? 1 : 0));
         }
     }
 
-    /// The node stopped itself. This is allowed after a disk failure.
+    /// The node stopped itself. This is allowed after a disk failure, or on damaged files.
     private void halted(Throwable why) {
         var world = environment.world();
         world.note(index, "halts", why, 0);
@@ -340,7 +386,9 @@ public final class SimulatedNode {
         boolean noRoom = disks.log().threwWhileFull(why)
                 && Arrays.stream(why.getStackTrace()).map(StackTraceElement::getMethodName)
                         .anyMatch(Set.of("restart", "open")::contains);
-        boolean isExcused = disks.haveFailed() || noRoom;
+        boolean isExcused = disks.haveFailed() || noRoom
+                || why instanceof StorageDamagedException && decay.isDamaged()
+                || why instanceof DamagedLogException && intactLog != null;
         if (!isExcused || why instanceof BrokenInvariantException)
             world.violated("n" + (index + 1) + " stopped without a reason: "
                     + FailureText.describe(why));
@@ -471,13 +519,13 @@ public final class SimulatedNode {
     }
 
     public boolean hasWrongTables() {
-        return running != null && running.storage.get(CorruptibleStorage.WRONG) != null;
+        return running != null && running.corruptible.get(CorruptibleStorage.WRONG) != null;
     }
 
     /// The content of the tables as one number.
     public long digest() {
         if (running == null) return 0;
-        try (var view = running.storage.view()) {
+        try (var view = running.corruptible.view()) {
             return view.digest() * 31 + view.revision().number();
         }
     }

@@ -27,6 +27,7 @@ import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.NodeDisks;
 import org.bellwether.simulation.world.SimulatedLoop;
 import org.bellwether.simulation.world.SlowStorage;
+import org.bellwether.simulation.world.TableDecay;
 import org.bellwether.storage.MemoryStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,8 @@ final class SimulatedProcess {
     private boolean isReady;
 
     /// The parts of the machine, which outlive the process.
-    record Host(int index, Chance chance, NodeDisks disks, SimulatedLoop.Clock clock) {}
+    record Host(int index, Chance chance, NodeDisks disks, TableDecay decay,
+            SimulatedLoop.Clock clock) {}
 
     /// The state of the disks when the process starts.
     ///
@@ -83,7 +85,7 @@ final class SimulatedProcess {
         var observed = wiring.wrapStorage(index,
                 new ObservedStorage(index, corruptible, invariants, world));
         var dice = chance.split();
-        storage = new SlowStorage(observed, world, chance.split(), loop);
+        storage = new SlowStorage(host.decay.around(observed), world, chance.split(), loop);
         node = new Node(new NodeParts(
                 new NodeSettings(start.identity, start.joinRecord, environment.config(),
                         environment.maintenance(), environment.limits(), Limits.HEAP_BYTES_MIN),
@@ -121,7 +123,9 @@ final class SimulatedProcess {
         var counted = countedAs(event);
         if (counted != null) environment.world().counts().count(counted);
         boolean suspectsItself = event.kind() == Kind.STATE_DIVERGED && id.equals(event.node());
-        if (suspectsItself) environment.invariants().suspectsItself(index);
+        if (suspectsItself && node.tableDamage() != null)
+            environment.invariants().findsDamage(index);
+        else if (suspectsItself) environment.invariants().suspectsItself(index);
         if (suspectsItself || event.kind() == Kind.SNAPSHOT_INSTALLED) tableReplacements++;
     }
 

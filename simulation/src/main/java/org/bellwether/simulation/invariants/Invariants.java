@@ -285,7 +285,22 @@ public final class Invariants {
         tables.suspectsItself(name(node), nodes[node]);
     }
 
-    /// Whether the node has reported this and has not replaced its tables yet.
+    /// The node reports that its tables are damaged, so it may replace them by older ones.
+    public void findsDamage(int node) {
+        nodes[node].knowsDamage = true;
+    }
+
+    /// Whether this node stays a member, has correct tables, and can catch up from the logs of
+    /// those nodes, which have no snapshot for it.
+    public boolean canSupplyTables(int node, List<Integer> damaged) {
+        long base = damaged.stream().mapToLong(other -> nodes[other].base).max().orElse(0);
+        return !nodes[node].corrupted
+                && (base == 0 || nodes[node].hasSynced(committed.get((int) base).position()))
+                && memberships.current(List.of(nodes)).stream()
+                        .allMatch(list -> list.find(ids[node]) != null);
+    }
+
+    /// Whether the node has reported wrong tables, and has not replaced them yet.
     public boolean isSuspect(int node) {
         return nodes[node].suspected;
     }

@@ -22,6 +22,8 @@ public final class WatchedNode {
     boolean wasCorrupted;
     /// Whether the node knows that its tables are wrong.
     boolean suspected;
+    /// Whether the process knows that its tables are damaged.
+    boolean knowsDamage;
     /// The term of each entry in its log as written, from index 1.
     Terms written = new Terms();
     /// The entries that are known to survive a power failure.

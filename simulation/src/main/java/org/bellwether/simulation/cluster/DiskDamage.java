@@ -1,0 +1,127 @@
+package org.bellwether.simulation.cluster;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.bellwether.api.Backup;
+import org.bellwether.simulation.invariants.Invariants;
+import org.bellwether.simulation.world.Chance;
+import org.bellwether.simulation.world.FaultCounts;
+import org.bellwether.simulation.world.World;
+
+/// Damages the tables of nodes.
+///
+/// Tables are damaged only while some node could supply new ones. Later faults may take that node
+/// away. The others must then have kept their tables, which shows when the damage is undone.
+public final class DiskDamage {
+    /// A node pauses before further repairs, for longer than a run lasts.
+    private static final int DAMAGES_PER_NODE_MAX = 3;
+    private static final long CHECK_INTERVAL = 250 * World.MILLI;
+
+    private final World world;
+    private final Chance chance;
+    private final List<SimulatedNode> nodes;
+    private final Invariants invariants;
+    private final int[] damages;
+
+    public DiskDamage(World world, Chance chance, List<SimulatedNode> nodes,
+            Invariants invariants) {
+        this.world = world;
+        this.chance = chance;
+        this.nodes = nodes;
+        this.invariants = invariants;
+        this.damages = new int[nodes.size()];
+    }
+
+    /// Gives a running node a bad block, which a backup meets unless something else is first.
+    ///
+    /// @return false if that is not possible now
+    public boolean damageBlock(SimulatedNode victim) {
+        if (!victim.isReady() || !admit(victim)) return false;
+        victim.decay().damageBlock(chance);
+        world.counts().count(FaultCounts.Kind.BAD_BLOCKS);
+        world.after(chance.between(0, World.SECOND), () -> readAllRows(victim));
+        return true;
+    }
+
+    /// Cuts the power of a node, and damages its saved tables.
+    ///
+    /// @return false if that is not possible now
+    public boolean damageFile(SimulatedNode victim) {
+        if (!admit(victim)) return false;
+        victim.crash(true);
+        victim.disks().losePower();
+        if (!victim.decay().damageFile(chance)) return false;
+        world.counts().count(FaultCounts.Kind.DAMAGED_TABLE_FILES);
+        return true;
+    }
+
+    /// Damages a node again just after it has installed a snapshot, or cuts its power then.
+    void disturbRepair(SimulatedNode victim, BooleanSupplier isOver) {
+        victim.onInstall(() -> world.after(chance.between(0, 20 * World.MILLI), () -> {
+            if (isOver.getAsBoolean()) return;
+            world.counts().count(FaultCounts.Kind.DISTURBED_REPAIRS);
+            if (chance.percent(50) || !damageFile(victim)) victim.crash(true);
+        }));
+    }
+
+    private boolean admit(SimulatedNode victim) {
+        if (!victim.isMember() || damages[victim.index()] == DAMAGES_PER_NODE_MAX
+                || !hasSource(node -> node == victim || node.decay().isDamaged()))
+            return false;
+        damages[victim.index()]++;
+        return true;
+    }
+
+    /// Whether some node has healthy tables, and a log that those of the damaged nodes continue.
+    private boolean hasSource(Predicate<SimulatedNode> isDamaged) {
+        var damaged = nodes.stream().filter(node -> node.isMember() && isDamaged.test(node))
+                .map(SimulatedNode::index).toList();
+        return nodes.stream().anyMatch(node -> node.isMember() && !isDamaged.test(node)
+                && invariants.canSupplyTables(node.index(), damaged));
+    }
+
+    private static void readAllRows(SimulatedNode node) {
+        node.onLoop(running -> {
+            var backup = running.tableDamage() == null ? running.store().backup() : null;
+            if (backup != null) readNext(backup);
+        });
+    }
+
+    private static void readNext(Backup backup) {
+        backup.next(bytes -> {
+            if (bytes == null)
+                backup.close();
+            else
+                readNext(backup);
+        }, _ -> backup.close());
+    }
+
+    /// Called when the faults have ended. Makes the nodes find their damage, as a scrub would.
+    public void finish() {
+        boolean hasSource = hasSource(node -> node.decay().isDamaged());
+        for (var node : nodes) {
+            if (!node.isMember() || !node.decay().isDamaged()) continue;
+            if (hasSource && isReachable(node)) {
+                readAllRows(node);
+            } else {
+                world.counts().count(FaultCounts.Kind.UNDONE_DAMAGE);
+                node.crash(true);
+                node.decay().undo();
+                node.start();
+            }
+        }
+        if (Arrays.stream(damages).sum() > 0) world.after(CHECK_INTERVAL, this::finish);
+    }
+
+    /// A node that was removed may never learn of it, and gets no snapshot.
+    private boolean isReachable(SimulatedNode node) {
+        var id = node.id();
+        return id != null && !invariants.wasRemoved(id);
+    }
+
+    public boolean isRepaired() {
+        return nodes.stream().noneMatch(node -> node.isMember() && node.decay().isDamaged());
+    }
+}

@@ -1,0 +1,197 @@
+package org.bellwether.simulation.world;
+
+import java.util.Arrays;
+import java.util.function.Predicate;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.Versioned;
+import org.bellwether.redis.dump.RdbFileReader.Visitor;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.ForwardingStorage;
+import org.bellwether.storage.Restore;
+import org.bellwether.storage.Storage;
+import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.StorageException;
+import org.bellwether.storage.TableDamage;
+import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
+
+/// The damage of one machine's tables. It outlives the processes, until new tables are durable.
+///
+/// The saved file is really changed, so the next start cannot load it. A *bad block* imitates
+/// RocksDB, which finds damage only when it reads it: some rows cannot be read, and no scan of all
+/// rows reaches its end.
+public final class TableDecay {
+    private static final String FILE = "tables";
+
+    private final SimulatedDisk disk;
+    private byte @Nullable [] intactFile;
+    private byte @Nullable [] damagedFile;
+    /// The rows in the bad block; null if there is none.
+    private @Nullable Predicate<Bytes> badBlock;
+    private @Nullable TableDamage note;
+    /// Whether the running process reads the tables with the bad block.
+    private boolean isInUse;
+
+    public TableDecay(SimulatedDisk disk) {
+        this.disk = disk;
+    }
+
+    public boolean isDamaged() {
+        return badBlock != null
+                || damagedFile != null && Arrays.equals(damagedFile, disk.copy().get(FILE));
+    }
+
+    /// Returns what a process has noted for the next start, or null.
+    public @Nullable TableDamage note() {
+        return note;
+    }
+
+    /// Flips a bit of the saved file, or shortens it. No process may run.
+    ///
+    /// @return false if there is no such file
+    public boolean damageFile(Chance chance) {
+        var files = disk.copy();
+        var intact = files.get(FILE);
+        if (intact == null) return false;
+        // Another format version would be no damage.
+        int at = chance.between(2 * Integer.BYTES, intact.length - 1);
+        var damaged = Arrays.copyOf(intact, chance.percent(30) ? at : intact.length);
+        if (at < damaged.length) damaged[at] ^= (byte) (1 << chance.below(Byte.SIZE));
+        intactFile = intact;
+        damagedFile = damaged;
+        files.put(FILE, damaged);
+        disk.restore(files);
+        return true;
+    }
+
+    /// In half of the cases, the block has no row that a client or an entry needs.
+    public void damageBlock(Chance chance) {
+        int share = chance.between(2, 32);
+        int place = chance.percent(50) ? -1 : chance.below(share);
+        badBlock = key -> Math.floorMod(key.hashCode(), share) == place;
+        isInUse = true;
+    }
+
+    /// Removes the damage, as an operator who puts the files back. No process may run.
+    public void undo() {
+        forgetBlock();
+        if (intactFile == null || !isDamaged()) return;
+        var files = disk.copy();
+        files.put(FILE, intactFile);
+        disk.restore(files);
+    }
+
+    private void forgetBlock() {
+        badBlock = null;
+        note = null;
+    }
+
+    /// Returns the tables as a new process sees them.
+    public Storage around(Storage real) {
+        isInUse = real.damageAtStart() == null;
+        return new DecayingStorage(real);
+    }
+
+    private static StorageDamagedException unreadable() {
+        return new StorageDamagedException("simulated: a block fails its checksum");
+    }
+
+    private final class DecayingStorage extends ForwardingStorage {
+        DecayingStorage(Storage real) {
+            super(real);
+        }
+
+        private @Nullable Predicate<Bytes> blockInUse() {
+            return isInUse ? badBlock : null;
+        }
+
+        @Override
+        public @Nullable Versioned get(Bytes key) {
+            var block = blockInUse();
+            if (block != null && block.test(key)) throw unreadable();
+            return real.get(key);
+        }
+
+        @Override
+        public @Nullable TableDamage damageAtStart() {
+            return real.damageAtStart() == null ? note : real.damageAtStart();
+        }
+
+        @Override
+        public void noteDamage(TableDamage damage) {
+            if (blockInUse() != null && damage.isWorseThan(note)) note = damage;
+        }
+
+        @Override
+        public View view() {
+            var block = blockInUse();
+            return block == null ? real.view() : new DecayedView(real.view(), block);
+        }
+
+        @Override
+        public void install(Restore restore) {
+            real.install(restore);
+            isInUse = false;
+        }
+
+        @Override
+        public long flush(View now) {
+            if (now instanceof DecayedView decayed) return real.flush(decayed.real);
+            long durable = real.flush(now);
+            if (!isInUse && durable > 0) forgetBlock();
+            return durable;
+        }
+    }
+
+    private final class DecayedView implements View {
+        final View real;
+        private final Predicate<Bytes> block;
+
+        DecayedView(View real, Predicate<Bytes> block) {
+            this.real = real;
+            this.block = block;
+        }
+
+        /// As with RocksDB, a view of replaced tables reports no damage of the present ones.
+        private StorageException failure() {
+            return isInUse && block.equals(badBlock)
+                    ? unreadable()
+                    : new StorageException("the data was replaced during the read");
+        }
+
+        private Visitor checking(Visitor visitor) {
+            return (key, value) -> {
+                if (block.test(key)) throw failure();
+                return visitor.visit(key, value);
+            };
+        }
+
+        @Override
+        public @Nullable Bytes scan(Bytes from, Visitor visitor) {
+            var next = real.scan(from, checking(visitor));
+            if (next == null) throw failure();
+            return next;
+        }
+
+        @Override
+        public @Nullable Bytes scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
+            return real.scanPrefix(prefix, from, checking(visitor));
+        }
+
+        @Override
+        public void scanBack(KeyRange range, Visitor visitor) {
+            real.scanBack(range, checking(visitor));
+        }
+
+        @Override
+        public CommitMetadata metadata() {
+            return real.metadata();
+        }
+
+        @Override
+        public void close() {
+            real.close();
+        }
+    }
+}
