@@ -153,6 +153,7 @@ public final class Server implements AutoCloseable {
         this.selfChecks = selfChecksOf(store, tls);
         UncountedHeap.countIn(node.memory());
         backups.drawOn(node.memory());
+        backups.avoidNodesIf(node.integrity()::hasDamagedTables);
         node.onSecurity(security::apply);
         this.securityTasks = new SecurityTasks(security, tls, folder);
         var http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,

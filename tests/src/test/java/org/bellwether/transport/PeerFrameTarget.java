@@ -20,6 +20,8 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Token;
 import org.bellwether.api.Versioned;
+import org.bellwether.checks.NodeIntegrity;
+import org.bellwether.checks.ScrubStatus;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
@@ -82,6 +84,8 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new PeerMessage.Heaps(Map.of(MEMBER.id(), 9L)), new PeerMessage.LeaderBusy(9),
                 new PeerMessage.JobsReturned(MEMBER.id(), "jobs"),
                 new PeerMessage.JobsRecorded(List.of(1L)),
+                new PeerMessage.Integrity(new NodeIntegrity(NodeIntegrity.TableState.CORRUPT,
+                        new ScrubStatus(true, false, 1, 2, 3))),
                 new PeerMessage.Withdrawal(1, List.of(2)),
                 new PeerMessage.ExecutionTimes(1, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
     }

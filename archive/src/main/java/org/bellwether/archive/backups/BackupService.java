@@ -7,8 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.NodeId;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
@@ -39,6 +41,7 @@ public final class BackupService implements AutoCloseable {
     /// The final upload of the last schedule that has ended, and the index after which it needs the log.
     private volatile CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
     private long endingAfterIndex;
+    private Predicate<NodeId> isCorrupt = _ -> false;
     private int doubts;
     private boolean isChoosing;
 
@@ -57,6 +60,13 @@ public final class BackupService implements AutoCloseable {
         feed.followSettings(settings -> {
             if (!settings.note(BackupNote.NAME).equals(noteText)) loop.execute(this::follow);
         });
+    }
+
+    /// Keeps the leader from choosing a replica whose data is corrupt as the uploader.
+    ///
+    /// @param hasCorruptData called on the loop
+    public void avoidNodesIf(Predicate<NodeId> hasCorruptData) {
+        isCorrupt = hasCorruptData;
     }
 
     public void drawOn(MemoryAccount account) {
@@ -115,7 +125,7 @@ public final class BackupService implements AutoCloseable {
     private void choose(BackupNote seen) {
         var current = seen.text(Field.UPLOADER);
         var chosen = store.node().leads()
-                ? UploaderChoice.of(seen, store.cluster(), store.clusterMillis())
+                ? UploaderChoice.of(seen, store.cluster(), isCorrupt, store.clusterMillis())
                 : current;
         doubts = chosen.equals(current) ? 0 : doubts + 1;
         if (isChoosing || doubts <= (current.isEmpty() ? 0 : DOUBTS_MAX)) return;

@@ -1,7 +1,9 @@
 package org.bellwether.archive.backups;
 
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.bellwether.api.ClusterView;
+import org.bellwether.api.NodeId;
 import org.bellwether.archive.backups.BackupNote.Field;
 
 /// How the leader chooses the node that uploads: a replica if there is a healthy one, else itself.
@@ -12,13 +14,17 @@ final class UploaderChoice {
     private UploaderChoice() {}
 
     /// Returns the ID of the node that should upload.
-    static String of(BackupNote note, ClusterView cluster, long nowMillis) {
+    ///
+    /// @param isCorrupt whether the data of a node is known to be corrupt
+    static String of(BackupNote note, ClusterView cluster, Predicate<NodeId> isCorrupt,
+            long nowMillis) {
         var leader = String.valueOf(cluster.leader());
         var current = note.text(Field.UPLOADER);
         boolean isBusy = note.number(Field.STARTED) > 0;
         // A replica that has become the leader finishes its backup.
         if (isBusy && current.equals(leader)) return leader;
-        var replicas = cluster.members().stream().filter(UploaderChoice::isFit)
+        var replicas = cluster.members().stream()
+                .filter(peer -> isFit(peer) && !isCorrupt.test(peer.member().id()))
                 .map(peer -> peer.member().id().toString()).filter(id -> !id.equals(leader))
                 .toList();
         if (replicas.isEmpty()) return leader;

@@ -15,6 +15,7 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
 import org.bellwether.memory.MemoryAccount;
+import org.bellwether.node.integrity.PeerIntegrity;
 import org.bellwether.node.log.Startup;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.PendingTransfers;
@@ -271,6 +272,10 @@ public final class Node {
 
     public Redelivery redelivery() {
         return wiring.redelivery;
+    }
+
+    public PeerIntegrity integrity() {
+        return wiring.maintenance.integrity();
     }
 
     public QueueReports queues() {

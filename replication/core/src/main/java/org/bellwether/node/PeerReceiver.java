@@ -52,6 +52,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                     cluster.received(driver.raft(), from, status);
                     time.received(driver.raft(), from, status);
                 }
+                case PeerMessage.Integrity state -> maintenance.integrity().received(from, state);
                 case PeerMessage.Published published -> broadcast.received(from, published);
                 case PeerMessage.PublishedCount count -> broadcast.received(from, count);
                 case PeerMessage.Notice notice -> broadcast.received(from, notice);
@@ -95,6 +96,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
         return message instanceof PeerMessage.OfNodes || message instanceof PeerMessage.Report
                 || message instanceof PeerMessage.Heaps || message instanceof PeerMessage.Notice
                 || message instanceof PeerMessage.PublishedCount
+                || message instanceof PeerMessage.Integrity
                 || message instanceof PeerMessage.WaitRequests sent && sent.requests().isEmpty();
     }
 
@@ -146,7 +148,10 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
 
     @Override
     public void outgoingOpened(NodeId peer) {
-        onLinkChange(() -> broadcast.linkOpened(peer));
+        onLinkChange(() -> {
+            broadcast.linkOpened(peer);
+            maintenance.integrity().linkOpened(peer);
+        });
     }
 
     @Override

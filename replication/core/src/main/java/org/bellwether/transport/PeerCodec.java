@@ -13,6 +13,9 @@ import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.checks.NodeIntegrity;
+import org.bellwether.checks.NodeIntegrity.TableState;
+import org.bellwether.checks.ScrubStatus;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.OutcomeFields;
@@ -75,6 +78,7 @@ public final class PeerCodec {
     static final int WITHDRAWAL = 69;
     static final int JOBS_RETURNED = 70;
     static final int JOBS_RECORDED = 71;
+    static final int INTEGRITY = 72;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -190,6 +194,10 @@ public final class PeerCodec {
                 tags.forEach(out::i64);
                 yield finish(out, List.of());
             }
+            case PeerMessage.Integrity(NodeIntegrity(var tables, var scrub)) ->
+                finish(begin(64).u8(INTEGRITY).u8(code(tables)).bool(scrub.hasCorruptFile())
+                        .bool(scrub.isOverdue()).i64(scrub.passMillis()).i64(scrub.repairs())
+                        .i64(scrub.repairMillis()), List.of());
             case PeerMessage.JobsReturned(var node, var text) ->
                 finish(begin(256).u8(JOBS_RETURNED).node(node).text(text), List.of());
             case PeerMessage.CorruptionReport(var whose) ->
@@ -367,6 +375,9 @@ public final class PeerCodec {
                                     () -> new PeerMessage.Forward.Caller(in.bool(), in.i64())));
             case JOBS_RECORDED ->
                 new PeerMessage.JobsRecorded(in.list(Long.BYTES, "tags", in::i64));
+            case INTEGRITY -> new PeerMessage.Integrity(new NodeIntegrity(readTableState(in),
+                    new ScrubStatus(in.bool(), in.bool(), in.natural(), in.natural(),
+                            in.natural())));
             case JOBS_RETURNED -> new PeerMessage.JobsReturned(in.node(), in.text());
             case WITHDRAWAL ->
                 new PeerMessage.Withdrawal(in.i64(), in.list(Integer.BYTES, "indexes", in::i32));
@@ -473,6 +484,22 @@ public final class PeerCodec {
             case SLOW_LINK -> 16;
             case BROKEN_LINK -> 32;
         };
+    }
+
+    private static int code(TableState tables) {
+        return switch (tables) {
+            case INTACT -> 0;
+            case CORRUPT -> 1;
+            case REPAIRING -> 2;
+        };
+    }
+
+    private static TableState readTableState(FieldReader in) {
+        int code = in.u8();
+        for (var state : TableState.values()) {
+            if (code(state) == code) return state;
+        }
+        throw new IllegalArgumentException("no state of the data has code " + code);
     }
 
     private static int code(Ack ack) {

@@ -9,6 +9,7 @@ import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
 import org.bellwether.request.RulesVersion;
@@ -236,6 +237,15 @@ public sealed interface PeerMessage {
         @Override
         public int firstVersion() {
             return RulesVersion.V1;
+        }
+    }
+
+    /// What the sender knows about corruption of its data. It goes to all nodes, because each may
+    /// lead next.
+    record Integrity(NodeIntegrity state) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V9;
         }
     }
 

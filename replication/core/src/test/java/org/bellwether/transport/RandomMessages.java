@@ -29,6 +29,8 @@ import org.bellwether.api.Token;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.WatchEvent;
+import org.bellwether.checks.NodeIntegrity;
+import org.bellwether.checks.ScrubStatus;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Message;
@@ -118,6 +120,10 @@ final class RandomMessages {
         all.add(new PeerMessage.JobsReturned(new NodeId(new UUID(1, random.nextLong())), "jobs"));
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.JobsRecorded(List.of(random.nextLong())));
+        all.add(new PeerMessage.Integrity(new NodeIntegrity(
+                NodeIntegrity.TableState.values()[random.nextInt(3)], new ScrubStatus(
+                        random.nextBoolean(), random.nextBoolean(), natural(), natural(),
+                        natural()))));
         all.add(new PeerMessage.Stopping());
         all.add(new PeerMessage.LinkRenewed());
         all.add(new PeerMessage.PlannedStop(random.nextBoolean()));

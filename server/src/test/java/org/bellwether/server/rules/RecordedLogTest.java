@@ -40,7 +40,7 @@ class RecordedLogTest {
 
     @BeforeAll
     static void read() throws IOException {
-        for (int version = FIRST_RECORDED_VERSION; version <= RulesVersion.NEWEST; version++)
+        for (int version = FIRST_RECORDED_VERSION; version <= LAST_RELEASED_VERSION; version++)
             RECORDINGS.add(Recording.read("version-" + version));
         for (var name : List.of(CoordinationRecorder.LOG, Version6RareCases.LOG,
                 Version7Recorder.COORDINATION_LOG, Version7Recorder.RARE_CASES_LOG,

@@ -11,7 +11,7 @@ public record BinaryVersions(int first, int last) {
     public static final BinaryVersions NEWEST = new BinaryVersions(RulesVersion.NEWEST,
             RulesVersion.NEWEST);
 
-    /// Of 20 runs, 6 upgrade from a released version, and 2 stay on one.
+    /// Of 20 runs, 7 upgrade from a released version, and 2 stay on one.
     public static BinaryVersions of(Chance chance) {
         return switch (chance.below(20)) {
             case 0 -> new BinaryVersions(RulesVersion.V3, RulesVersion.NEWEST);
@@ -21,6 +21,7 @@ public record BinaryVersions(int first, int last) {
             case 5 -> new BinaryVersions(RulesVersion.V5, RulesVersion.V5);
             case 6 -> new BinaryVersions(RulesVersion.V6, RulesVersion.NEWEST);
             case 7 -> new BinaryVersions(RulesVersion.V7, RulesVersion.NEWEST);
+            case 8 -> new BinaryVersions(RulesVersion.V8, RulesVersion.NEWEST);
             default -> NEWEST;
         };
     }

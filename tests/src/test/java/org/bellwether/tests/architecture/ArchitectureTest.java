@@ -139,7 +139,7 @@ class ArchitectureTest {
             family("redis").uses("redis.key", "redis.string", "redis.hash", "redis.list",
                     "redis.set", "redis.zset", "redis.geo", "redis.stream", "redis.bits",
                     "redis.hyperloglog", "redis.sort", "redis.dump"),
-            module("transport").uses("request", "fields", "raft", "storage", "api")
+            module("transport").uses("checks", "request", "fields", "raft", "storage", "api")
                     .outside(JDK, SLF4J),
             module("node.bootstrap").uses("api").outside(JDK),
             module("node.loop").outside(JDK),
@@ -183,8 +183,13 @@ class ArchitectureTest {
                     .uses("api", "machine", "machine.keyspace", "node.background", "node.config",
                             "node.context", "node.log", "node.loop", "node.snapshots", "raft",
                             "storage", "transport")
+                    .outside(JDK, SLF4J),
+            module("node.integrity")
+                    .uses("api", "checks", "log", "memory", "node.checksums", "node.context",
+                            "node.log",
+                            "node.snapshots", "raft", "storage", "transport")
                     .outside(JDK),
-            module("node.state")
+            module("node.state").uses("node.integrity")
                     .uses("api", "machine", "machine.keyspace", "machine.range", "memory",
                             "node.background", "node.checksums", "node.config", "node.context",
                             "node.eviction", "node.log", "node.loop", "node.requests",
@@ -195,7 +200,7 @@ class ArchitectureTest {
                             "node.loop", "node.requests", "node.scans", "node.state", "raft",
                             "request", "storage", "transport")
                     .outside(JDK),
-            module("node.membership")
+            module("node.membership").uses("checks", "node.integrity")
                     .uses("api", "log", "memory", "node.checksums", "node.config", "node.context",
                             "node.log", "node.loop", "node.requests", "node.snapshots",
                             "node.state", "node.time", "raft", "request", "storage", "transport")
@@ -239,7 +244,7 @@ class ArchitectureTest {
                             "memory", "node.background", "node.context", "node.loop", "raft",
                             "request", "storage", "transport")
                     .outside(JDK, SLF4J),
-            module("node")
+            module("node").uses("node.integrity")
                     .uses("api", "log", "machine", "machine.history", "machine.keyspace",
                             "machine.rows", "machine.tree", "memory", "node.background",
                             "node.checksums", "node.config", "node.context", "node.eviction",
@@ -410,7 +415,7 @@ class ArchitectureTest {
                     "jdk.jfr.."),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
                     "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
-            module("server")
+            module("server").uses("node.integrity")
                     .uses("api", "archive.backups", "archive.exporting", "checks", "frontend",
                             "frontend.connections", "frontend.loop", "frontend.security",
                             "frontend.tls", "http", "http.exchange", "http.routes", "jobs",

@@ -121,6 +121,11 @@ public final class TableRepair {
         return damage;
     }
 
+    /// Whether a snapshot is being fetched, or the tables catch up after one.
+    public boolean isUnderWay() {
+        return fetch.isUnderWay() || isReplaced || isReapplying;
+    }
+
     /// Whether another node should lead.
     public boolean needsSuccessor() {
         return difference != null || damage != null && !isReplaced || isReapplying;

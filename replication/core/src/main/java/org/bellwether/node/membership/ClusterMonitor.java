@@ -72,7 +72,7 @@ public final class ClusterMonitor {
                 events);
         this.relief = new LeaderRelief(settings, context, health, diagnosis, throttling, events);
         this.views = new ClusterViewBuilder(self, settings.cluster().tick(), links, catchUpMonitor,
-                health);
+                health, maintenance.integrity());
     }
 
     // Members.
@@ -161,7 +161,9 @@ public final class ClusterMonitor {
     /// Called for every message from a peer. A replica without a leader serves no client, so
     /// its pings must not make it look up.
     public void heard(NodeId from, PeerMessage message) {
-        if (message instanceof PeerMessage.Ping || message instanceof PeerMessage.Pong) return;
+        if (message instanceof PeerMessage.Ping || message instanceof PeerMessage.Pong
+                || message instanceof PeerMessage.Integrity)
+            return;
         views.heard(from, loop.nanoTime());
     }
 

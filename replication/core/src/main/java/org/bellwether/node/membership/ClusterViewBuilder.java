@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.NodeId;
+import org.bellwether.node.integrity.PeerIntegrity;
 import org.bellwether.raft.Raft;
 import org.bellwether.transport.PeerMessage.MajorityChecksum;
 import org.bellwether.transport.PeerMessage.NodeStatus;
@@ -22,6 +23,7 @@ final class ClusterViewBuilder {
     private final MembershipLinks links;
     private final CatchUpMonitor catchUpMonitor;
     private final NodeHealth health;
+    private final PeerIntegrity integrity;
     /// The leader's latest broadcast.
     private @Nullable StatusBroadcast status;
     private long statusNanos;
@@ -29,12 +31,13 @@ final class ClusterViewBuilder {
     private final CaughtUpTimes caughtUpTimes = new CaughtUpTimes();
 
     ClusterViewBuilder(NodeId self, Duration tick, MembershipLinks links,
-            CatchUpMonitor catchUpMonitor, NodeHealth health) {
+            CatchUpMonitor catchUpMonitor, NodeHealth health, PeerIntegrity integrity) {
         this.self = self;
         this.tick = tick;
         this.links = links;
         this.catchUpMonitor = catchUpMonitor;
         this.health = health;
+        this.integrity = integrity;
     }
 
     void heard(NodeId peer, long nowNanos) {
@@ -143,6 +146,9 @@ final class ClusterViewBuilder {
             }
             peer.linkTroubles().stream().sorted()
                     .forEach(trouble -> warnings.add(peer.member().name() + ": " + trouble.text()));
+            var known = integrity.of(peer.member().id());
+            if (known != null)
+                known.warnings().forEach(text -> warnings.add(peer.member().name() + ": " + text));
             var seen = health.healthOf(peer.member().id());
             if (seen != null && seen.hasWaitingClients() && raft.leader() != null)
                 warnings.add(

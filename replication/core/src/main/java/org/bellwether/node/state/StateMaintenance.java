@@ -30,6 +30,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.eviction.Eviction;
+import org.bellwether.node.integrity.PeerIntegrity;
 import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.requests.PendingRead;
@@ -81,6 +82,7 @@ public final class StateMaintenance {
     private final Machine machine;
     private final TableFlusher flusher;
     private final TableRepair repair;
+    private final PeerIntegrity integrity;
     private final Divergence divergence;
     private final Consumer<SnapshotHead> installed;
 
@@ -120,6 +122,7 @@ public final class StateMaintenance {
                 platform.firstRequestId());
         this.repair = new TableRepair(self, state.storage(), parts, background, context, events,
                 fetch, new RepairOwner(callers));
+        this.integrity = new PeerIntegrity(self, state.storage(), transport, context, repair);
         this.divergence = new Divergence(settings, loop, state, parts.quorum(), context, events,
                 repair);
 
@@ -217,6 +220,10 @@ public final class StateMaintenance {
 
     public TableRepair repair() {
         return repair;
+    }
+
+    public PeerIntegrity integrity() {
+        return integrity;
     }
 
     public Divergence divergence() {
@@ -338,6 +345,7 @@ public final class StateMaintenance {
         comparisons.expire(nowNanos);
         repair.onHeartbeat(raft, nowNanos);
         divergence.onHeartbeat(raft, nowNanos);
+        integrity.onHeartbeat(raft);
         checkpointer.onHeartbeat(raft, fetch.isUnderWay(), repair.holdsLog(), nowNanos);
     }
 

@@ -1,0 +1,102 @@
+package org.bellwether.node;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.ClusterEvent;
+import org.bellwether.api.Command;
+import org.bellwether.checks.NodeIntegrity;
+import org.bellwether.checks.NodeIntegrity.TableState;
+import org.bellwether.checks.ScrubStatus;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.integrity.PeerIntegrity;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.testing.Await;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PeerIntegrityTest {
+    private static final ScrubStatus SCRUBBED = new ScrubStatus(false, false, 7, 1, 5);
+
+    @TempDir
+    Path dir;
+
+    private static <T> T ask(RunningNode node, Function<PeerIntegrity, T> question) {
+        return CompletableFuture
+                .supplyAsync(() -> question.apply(node.node.integrity()), node.loop::execute)
+                .join();
+    }
+
+    private static void write(LocalCluster cluster) {
+        cluster.leader().store
+                .write(new Command.Put(Bytes.utf8("k"), Bytes.EMPTY), LocalCluster.TIMEOUT).join();
+    }
+
+    private static boolean knows(RunningNode node, RunningNode about) {
+        return ask(node, known -> known.of(about.self.id()) != null);
+    }
+
+    private static void awaitAllKnowEachOther(LocalCluster cluster) {
+        Await.eagerly("all nodes know each other", () -> cluster.nodes().stream().allMatch(
+                node -> cluster.nodes().stream().allMatch(other -> knows(node, other))));
+    }
+
+    @Test
+    void allNodesLearnOfWrongRows_andOfTheirRepair() throws Exception {
+        try (var cluster = new LocalCluster(dir, 3)) {
+            write(cluster);
+            awaitAllKnowEachOther(cluster);
+            var damaged = cluster.replica();
+            var id = damaged.self.id();
+            var others = cluster.nodes().stream().filter(node -> !node.equals(damaged)).toList();
+            var mayRepair = new CompletableFuture<Void>();
+            // The timeout lets a failed test close the node.
+            damaged.background.execute(mayRepair.orTimeout(1, TimeUnit.MINUTES)::join);
+
+            damaged.loop.execute(() -> damaged.node.integrity().reportScrub(() -> SCRUBBED));
+            damaged.addWrongRow();
+            write(cluster);
+
+            for (var node : others) {
+                Await.eagerly("the damage is known",
+                        () -> ask(node, known -> known.hasDamagedTables(id)));
+                assertTrue(node.store.cluster().join().warnings().stream().anyMatch(
+                        text -> text.startsWith(damaged.self.name() + ": its data is corrupt")));
+            }
+            mayRepair.complete(null);
+            var repaired = Optional.of(new NodeIntegrity(TableState.INTACT, SCRUBBED));
+            for (var node : others) {
+                Await.eagerly("the repair is known",
+                        () -> ask(node, known -> Optional.ofNullable(known.of(id)))
+                                .equals(repaired));
+            }
+        }
+    }
+
+    /// A node stops if it sends the message in an older cluster.
+    @Test
+    void beforeVersion9_aNodeKnowsOnlyItself() throws Exception {
+        try (var cluster = new LocalCluster(dir, 3, LocalCluster.STEADY, MaintenanceConfig.DEFAULT,
+                RulesVersion.V8)) {
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            cluster.awaitReady();
+            var repaired = ClusterEvent.Kind.STATE_REPAIRED;
+
+            replica.addWrongRow();
+            write(cluster);
+            Await.eagerly("a repair", () -> !replica.events(repaired).isEmpty());
+
+            assertTrue(knows(replica, replica));
+            assertFalse(knows(leader, replica));
+            assertFalse(knows(replica, leader));
+        }
+    }
+}

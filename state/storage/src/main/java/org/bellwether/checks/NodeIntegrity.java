@@ -1,0 +1,38 @@
+package org.bellwether.checks;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// What a node knows about corruption of its own data.
+public record NodeIntegrity(TableState tables, ScrubStatus scrub) {
+    public enum TableState {
+        INTACT,
+        /// They have a bad block or wrong rows, or differ from the majority's.
+        CORRUPT,
+        /// The node fetches a snapshot to replace them, or catches up after that.
+        REPAIRING
+    }
+
+    public boolean hasDamagedTables() {
+        return tables != TableState.INTACT;
+    }
+
+    /// Whether any corruption is not repaired yet.
+    public boolean isCorrupt() {
+        return hasDamagedTables() || scrub.hasCorruptFile();
+    }
+
+    /// Returns what an operator should know, one sentence each.
+    public List<String> warnings() {
+        var warnings = new ArrayList<String>();
+        if (tables == TableState.CORRUPT)
+            warnings.add("its data is corrupt, and it waits for a copy from a healthy node");
+        if (tables == TableState.REPAIRING)
+            warnings.add("its data is corrupt, and is being replaced");
+        if (scrub.hasCorruptFile())
+            warnings.add(
+                    "one of its files is corrupt, so it may not restart; its log names the file");
+        if (scrub.isOverdue()) warnings.add("its scrub is overdue; its log says why");
+        return warnings;
+    }
+}
