@@ -19,10 +19,10 @@ public final class TableFormat {
     private static final int DATED_VERSION = 3;
     private static final int FIXED_BYTES = 8;
     private static final int NUMBERS_BYTES = 48;
-    private static final int BLOCK_HEADER_BYTES = 8;
+    static final int BLOCK_HEADER_BYTES = 8;
     // These are checked before memory is allocated.
     private static final int ORIGIN_BYTES_MAX = 64 << 20;
-    private static final int BLOCK_BYTES_MAX = Slice.VALUE_BYTES_MAX + 2 * BLOCK_BYTES;
+    static final int BLOCK_BYTES_MAX = Slice.VALUE_BYTES_MAX + 2 * BLOCK_BYTES;
 
     private TableFormat() {}
 

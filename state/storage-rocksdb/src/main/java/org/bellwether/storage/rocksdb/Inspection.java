@@ -25,7 +25,7 @@ public record Inspection(CommitMetadata metadata, Bytes origin, List<String> fin
     /// Reads and checks every file.
     public static Inspection of(Path folder, RocksConfig config) {
         try (var tables = new TablesFolder(folder)) {
-            NativeLibrary.load(tables.path());
+            NativeLibrary.loadSparing(tables.path());
             if (tables.active() == 0)
                 return new Inspection(CommitMetadata.NONE, Bytes.EMPTY, List.of());
             return of(tables, config);

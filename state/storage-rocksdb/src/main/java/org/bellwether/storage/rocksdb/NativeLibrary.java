@@ -56,6 +56,17 @@ public final class NativeLibrary {
         loaded = true;
     }
 
+    /// Like [#load], but writes into the folder only if the temporary one does not work.
+    static synchronized void loadSparing(Path folder) {
+        if (loaded) return;
+        if (tryLoad(null) != null) {
+            load(folder);
+            return;
+        }
+        RocksDB.loadLibrary();
+        loaded = true;
+    }
+
     /// @param folder null for the temporary folder
     /// @return the error; null if the library was loaded
     private static @Nullable Throwable tryLoad(@Nullable Path folder) {

@@ -27,8 +27,7 @@ public final class StateCopy {
     /// @throws StorageException     if the tables are in use or damaged, or cannot be copied
     public static void make(Path tables, Path to) {
         try (var from = new TablesFolder(tables); var copy = new TablesFolder(to)) {
-            NativeLibrary.load(from.path());
-            from.removeLeftovers();
+            NativeLibrary.loadSparing(from.path());
             if (from.active() == 0) return;
             long number = from.nextNumber();
             copy(from.state(from.active()), copy.state(number));
@@ -38,17 +37,50 @@ public final class StateCopy {
         }
     }
 
+    /// Like [#make], for a copy that is only needed while the original stays unchanged. It may be on
+    /// another file system, because it has symbolic links.
+    public static void borrow(Path tables, Path to) {
+        try (var from = new TablesFolder(tables); var copy = new TablesFolder(to)) {
+            if (from.active() == 0) return;
+            var state = Files.createDirectory(copy.state(from.active()));
+            for (var file : filesOf(from.state(from.active()))) {
+                var target = state.resolve(file.getFileName().toString());
+                if (file.toString().endsWith(SORTED))
+                    refer(file, target);
+                else
+                    Files.copy(file, target);
+            }
+            copy.activate(from.active());
+        } catch (IOException failed) {
+            throw RocksFailures.translate("cannot copy the stored data in " + tables, failed);
+        }
+    }
+
+    /// Makes a symbolic link to a file, or a copy if the file system has no such links.
+    public static void refer(Path file, Path target) throws IOException {
+        try {
+            Files.createSymbolicLink(target, file.toAbsolutePath());
+        } catch (UnsupportedOperationException | FileSystemException unsupported) {
+            Files.copy(file, target);
+        }
+    }
+
+    private static List<Path> filesOf(Path state) throws IOException {
+        try (var all = Files.list(state)) {
+            return all.filter(Files::isRegularFile).filter(file -> {
+                var name = file.getFileName().toString();
+                return !name.equals(LOCK) && !name.startsWith(INFO_LOG);
+            }).toList();
+        }
+    }
+
     /// Copies the files of one state, which nothing may change meanwhile, into a new folder.
     static void copy(Path state, Path to) throws IOException {
         Files.createDirectory(to);
-        List<Path> files;
-        try (var all = Files.list(state)) {
-            files = all.filter(Files::isRegularFile).toList();
-        }
+        var files = filesOf(state);
         boolean links = true;
         for (var file : files) {
             var name = file.getFileName().toString();
-            if (name.equals(LOCK) || name.startsWith(INFO_LOG)) continue;
             var target = to.resolve(name);
             if (name.endsWith(SORTED) && links) {
                 links = link(file, target);

@@ -120,6 +120,12 @@ final class Tuning implements AutoCloseable {
         return options;
     }
 
+    /// For reading only. A database then opens without some of its files, and no file pins memory.
+    Options optionsForCorruptFiles() {
+        return options().setParanoidChecks(false)
+                .setTableFormatConfig(files().setPinL0FilterAndIndexBlocksInCache(false));
+    }
+
     /// After the disk was full, RocksDB's `SstFileManager` checks every 5 s for free space. It looks only at the folder
     /// of the first database that used it, so each database needs its own: a replaced one is deleted. The options keep
     /// the native object.
