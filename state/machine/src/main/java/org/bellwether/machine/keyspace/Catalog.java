@@ -261,6 +261,22 @@ public final class Catalog {
         }
     }
 
+    void forgetCounts() {
+        otherRows = 0;
+        flushedKeys = 0;
+        Arrays.fill(keys, 0);
+    }
+
+    int nextSpace() {
+        return nextSpace;
+    }
+
+    /// Lets a database without keys use another space.
+    void assign(int database, int space) {
+        spaces[database] = space;
+        nextSpace = Math.max(nextSpace, space + 1);
+    }
+
     void flush(int database) {
         flushedKeys += keys[database];
         keys[database] = 0;

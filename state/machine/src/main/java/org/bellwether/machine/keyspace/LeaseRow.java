@@ -3,6 +3,7 @@ package org.bellwether.machine.keyspace;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Traits;
+import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.history.RevisionGap;
@@ -29,7 +30,10 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
     public static @Nullable LeaseRow find(Keyspace keyspace, long id) {
         if (keyspace.catalog().side.leases() == 0) return null;
         var row = keyspace.row(RowKeys.ofLease(id));
-        if (row == null) return null;
+        return row == null ? null : decode(id, row);
+    }
+
+    static LeaseRow decode(long id, Versioned row) {
         var in = new FieldReader(row.value().array());
         return new LeaseRow(id, in.i64(), in.i64(), in.text(), in.i32(), in.i32(), in.i32());
     }
@@ -108,7 +112,11 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
     }
 
     private void store(ChangedKeyspace keyspace) {
-        keyspace.rows().putOwn(RowKeys.ofLease(id), new FieldWriter(64).i64(serial).i64(ttlMillis)
-                .text(owner).i32(slot).i32(keys).i32(keyBytes));
+        keyspace.rows().putOwn(RowKeys.ofLease(id), encode());
+    }
+
+    FieldWriter encode() {
+        return new FieldWriter(64).i64(serial).i64(ttlMillis).text(owner).i32(slot).i32(keys)
+                .i32(keyBytes);
     }
 }

@@ -18,19 +18,26 @@ public record TraitsRow(Traits traits, long serial, int number) {
     /// Looks for no row in a cluster that has no traits.
     private static @Nullable TraitsRow find(Keyspace keyspace, Bytes rowKey) {
         if (keyspace.catalog().side.traits() == 0) return null;
-        return decode(keyspace.row(RowKeys.ofTraits(rowKey)));
+        return decodeIfAny(keyspace.row(RowKeys.ofTraits(rowKey)));
     }
 
     /// Returns whether a key of database 0 has a lease. It may block.
     public static boolean isLeased(Catalog catalog, Function<Bytes, @Nullable Versioned> rows,
             Bytes key) {
         if (catalog.side.leases() == 0) return false;
-        var row = decode(rows.apply(RowKeys.ofTraits(catalog.rowKey(0, key))));
+        var row = decodeIfAny(rows.apply(RowKeys.ofTraits(catalog.rowKey(0, key))));
         return row != null && row.serial != 0;
     }
 
-    private static @Nullable TraitsRow decode(@Nullable Versioned row) {
-        if (row == null) return null;
+    private static @Nullable TraitsRow decodeIfAny(@Nullable Versioned row) {
+        return row == null ? null : decode(row);
+    }
+
+    FieldWriter encode() {
+        return ItemFields.write(new FieldWriter(64), traits).i64(serial).i32(number);
+    }
+
+    static TraitsRow decode(Versioned row) {
         var in = new FieldReader(row.value().array());
         return new TraitsRow(ItemFields.readTraits(in), in.i64(), in.i32());
     }
@@ -79,8 +86,7 @@ public record TraitsRow(Traits traits, long serial, int number) {
 
     private void store(ChangedKeyspace keyspace, Bytes rowKey) {
         var rows = keyspace.rows();
-        rows.putOwn(RowKeys.ofTraits(rowKey),
-                ItemFields.write(new FieldWriter(64), traits).i64(serial).i32(number));
+        rows.putOwn(RowKeys.ofTraits(rowKey), encode());
         if (serial == 0) return;
         rows.put(RowKeys.ofLeasedKey(serial, number), ChangedRows.ownRow(rowKey, Versioned.NEVER));
     }

@@ -181,6 +181,16 @@ public final class RowKeys {
         return isKind(rowKey, TIMER) ? from(rowKey, KIND_AT + 1) : null;
     }
 
+    /// Returns what all rows of this one's kind begin with. The row has the [#PREFIX].
+    public static Bytes kindOf(Bytes rowKey) {
+        return Bytes.wrap(Arrays.copyOf(rowKey.array(), KIND_AT + 1));
+    }
+
+    /// Returns what follows the [#kindOf] a row.
+    public static Bytes subjectOf(Bytes rowKey) {
+        return from(rowKey, KIND_AT + 1);
+    }
+
     private static Bytes from(Bytes rowKey, int at) {
         return Bytes.wrap(Arrays.copyOfRange(rowKey.array(), at, rowKey.length()));
     }
