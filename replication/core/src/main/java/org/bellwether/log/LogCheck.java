@@ -42,6 +42,17 @@ public final class LogCheck {
         return new LogCheck(disk).check(SegmentedLog.identify(disk));
     }
 
+    /// Checks the records of a log whose ballot cannot be read. Its end is then unknown.
+    public static Report withoutBallot(Disk disk, Identity identity, DamagedLogException ballot)
+            throws IOException {
+        var check = new LogCheck(disk);
+        check.findings.add(new Finding(ballot.file(), ballot.offset(), ballot.what()));
+        for (var name : check.segments())
+            check.scan(name, new RecordCodec(identity));
+        return new Report(identity, 0, 0, check.entries, check.bytes, null,
+                List.copyOf(check.findings));
+    }
+
     private Report check(Identity identity) throws IOException {
         long base = 0;
         long last = 0;

@@ -13,7 +13,7 @@ final class RecordCodec {
     static final int MAGIC = 0x42577263; // "BWrc"
 
     private static final int LENGTH = 4;
-    private static final int OFFSET = 8;
+    static final int OFFSET = 8;
     private static final int INDEX = 16;
     private static final int TERM = 24;
     private static final int SYNCED = 32;
