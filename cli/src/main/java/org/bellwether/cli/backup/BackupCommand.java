@@ -17,6 +17,7 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.BackupFile;
 import org.bellwether.server.folder.FolderOwner;
 import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.server.offline.PartialBackup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,11 +42,17 @@ public final class BackupCommand implements Runnable {
             description = "Back up the data directory of a stopped node, offline. After a crash, the backup may lack the last writes, which the node did not yet know were committed.")
     private @Nullable Path dir;
 
+    @Option(names = "--partial",
+            description = "With --dir: save what is readable of a corrupt node, and list what is missing. Exits with 1 if the node is corrupt. Needs space beside FILE for two copies of the data.")
+    private boolean partial;
+
     @Mixin
     private NodeOptions nodes = new NodeOptions();
 
     @Override
     public void run() {
+        if (partial && dir == null)
+            throw new Failure(Exit.USAGE, "--partial needs --dir, the directory of a stopped node");
         try {
             if (check) {
                 if (dir != null) {
@@ -60,6 +67,8 @@ public final class BackupCommand implements Runnable {
                 throw new Failure(Exit.USAGE, file + " already exists; nothing was changed");
             if (dir == null) {
                 receiveBackup();
+            } else if (partial) {
+                savePartially(dir);
             } else {
                 try (var _ = FolderOwner.keep(dir)) {
                     System.out.println(describe(FolderBackup.write(dir, file,
@@ -75,6 +84,22 @@ public final class BackupCommand implements Runnable {
                     : Exit.UNAVAILABLE,
                     (check ? "cannot read " + file : "no backup") + ": "
                             + FailureReason.of(failed));
+        }
+    }
+
+    private void savePartially(Path node) throws StartException {
+        var losses = new LossPrinter();
+        try (var _ = FolderOwner.keep(node)) {
+            var done = PartialBackup.write(node, file, losses);
+            System.out.println(describe(done.backup()));
+            if (!done.isComplete()) {
+                throw new Failure(Exit.NO, "the backup was written, but it is incomplete ("
+                        + losses.totals() + "). Keep " + node + ", which is unchanged");
+            }
+            if (done.isCorrupt()) {
+                throw new Failure(Exit.NO, node + " is corrupt, but the backup was written, and"
+                        + " has all of the node's data");
+            }
         }
     }
 

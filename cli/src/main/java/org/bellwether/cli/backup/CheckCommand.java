@@ -1,9 +1,12 @@
 package org.bellwether.cli.backup;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import org.bellwether.cli.standin.RedisVolumeCheck;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.cli.terminal.Printable;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.FolderOwner;
 import org.bellwether.server.offline.FolderCheck;
@@ -22,10 +25,12 @@ public final class CheckCommand implements Runnable {
     public void run() {
         try (var _ = FolderOwner.keep(dir)) {
             var report = FolderCheck.run(dir);
+            var findings = new ArrayList<>(report.findings());
+            findings.addAll(RedisVolumeCheck.findingsIn(dir));
             System.out.println(report.summary());
-            report.findings().forEach(System.out::println);
-            if (!report.findings().isEmpty())
-                throw new Failure(Exit.NO, "corruption found: " + report.findings().size());
+            findings.forEach(finding -> System.out.println(Printable.line(finding)));
+            if (!findings.isEmpty())
+                throw new Failure(Exit.NO, "corruption found: " + findings.size());
             System.out.println("no corruption found");
         } catch (StartException refused) {
             throw new Failure(Exit.USAGE, FailureReason.of(refused));

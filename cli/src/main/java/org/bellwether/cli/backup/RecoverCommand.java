@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 @Command(name = "recover", description = {
         "Recovers from a permanent loss of quorum.",
         "Creates a new one-node cluster from the data of a surviving node. Use it only if a majority of the voters is permanently lost.",
-        "Acknowledged writes that this node does not have are lost. Writes that were never acknowledged may be applied. Disable the services of the other old nodes, or empty their data directories."})
+        "Acknowledged writes that this node does not have are lost. Writes that were never acknowledged may be applied. Disable the services of the other old nodes, or move their data directories aside. A corrupt survivor is refused."})
 public final class RecoverCommand implements Runnable {
     @Option(names = "--dir", required = true, paramLabel = "DIR",
             description = "Data directory of the surviving node, which must be stopped. The old log is kept there under another name.")
@@ -100,8 +100,8 @@ public final class RecoverCommand implements Runnable {
         var objection = new QuorumLossCheck(ClusterRecovery.survivorIn(dir),
                 LoginOptions.ofNode(LocalNodes.in(dir))).findObjection(wait);
         if (objection == null) return true;
-        System.out.println(objection + "; nothing was changed. To recover anyway, empty the other"
-                + " nodes, or omit --cluster. For a copy, give its own addresses with"
+        System.out.println(objection + "; nothing was changed. To recover anyway, stop the other"
+                + " nodes and move their data directories aside, or omit --cluster. For a copy, give its own addresses with"
                 + " --advertise-http and --advertise-peer");
         return false;
     }
@@ -119,6 +119,7 @@ public final class RecoverCommand implements Runnable {
                 """
                         on the machines of all other old nodes, disable the service before they return: \
                         systemctl disable --now bellwether
+                        keep their data directories until the new cluster works; move them aside to reuse the machines
                         empty nodes may keep running. If the cluster had scheduled backups, schedule them again
                           an old node stops by itself only once it reaches this node at %s"""
                         .formatted(done.self().peer()));
@@ -148,6 +149,6 @@ public final class RecoverCommand implements Runnable {
         System.err.println("bell: warning: a majority of the old cluster still runs, at "
                 + String.join(", ", running) + ". Starting this node STOPS that cluster, which may"
                 + " have later writes. To keep it, do not start this node: `bell remove "
-                + done.self().name() + "` there, and join with an empty data directory");
+                + done.self().name() + "` there, move its data directory aside, and join again");
     }
 }

@@ -47,7 +47,9 @@ public final class ExportCommand implements Runnable {
                 reasons.add(port + ": " + failed.getMessage());
             }
         }
-        throw new Failure(Exit.UNAVAILABLE, "no export: " + String.join("; ", reasons));
+        throw new Failure(Exit.UNAVAILABLE, "no export: " + String.join("; ", reasons)
+                + ". If a node reports corruption and no healthy one is left, stop it; `bell backup"
+                + " FILE --dir DIR --partial` saves what is readable");
     }
 
     private static ImportState importOf(RespSocket node) throws IOException {

@@ -33,12 +33,8 @@ record ListedStart(Path dir, NodeList list, Authority secret, Logger log) {
         return Files.exists(dir.resolve(FILE));
     }
 
-    SecretAdoption adoption() throws StartException {
-        try {
-            return new SecretAdoption(dir, secret);
-        } catch (IOException broken) {
-            throw cannotUse(dir, broken);
-        }
+    SecretAdoption adoption() {
+        return new SecretAdoption(dir, secret);
     }
 
     /// Tells the others that this node was removed, until the result is closed.

@@ -1,8 +1,6 @@
 package org.bellwether.cli.serve;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +20,7 @@ import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.server.Server;
-import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.server.folder.AdoptedSecrets;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +31,6 @@ import org.slf4j.LoggerFactory;
 /// changes nothing. A node adopts each secret once: a key that a later rotation has replaced may be
 /// stolen, and an old configuration must not bring it back.
 final class SecretAdoption {
-    private static final String FILE = "secrets.adopted";
     private static final String PATH = "/v1/security";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -44,21 +41,25 @@ final class SecretAdoption {
     private final Path dir;
     private final Authority secret;
     private final String fingerprint;
-    /// The fingerprints of the secrets that have been in effect on this node, one on each line.
-    private final String adopted;
+    private final AdoptedSecrets adopted;
     private @Nullable NodeClient client;
     private List<Authority> authoritiesOfClient = List.of();
 
-    SecretAdoption(Path dir, Authority secret) throws IOException {
+    SecretAdoption(Path dir, Authority secret) {
         this.dir = dir;
         this.secret = secret;
         this.fingerprint = Certificates.fingerprint(secret.certificate());
-        this.adopted = Files.exists(dir.resolve(FILE)) ? Files.readString(dir.resolve(FILE)) : "";
+        this.adopted = AdoptedSecrets.readIn(dir);
+        if (adopted.isCorrupt()) {
+            log.warn("{} is corrupt. The node repairs it if its secret is the cluster's. To adopt a"
+                    + " new secret instead, delete the file, and restart the node",
+                    dir.resolve(AdoptedSecrets.NAME));
+        }
     }
 
     /// Returns null if this node must not adopt its secret.
     @Nullable
-    String wantedFingerprint() { return adopted.contains(fingerprint) ? null : fingerprint; }
+    String wantedFingerprint() { return adopted.mayContain(fingerprint) ? null : fingerprint; }
 
     void start(Server server) {
         Thread.ofPlatform().daemon().name("secret").start(() -> run(server));
@@ -82,7 +83,7 @@ final class SecretAdoption {
         }
         if (client != null)
             log.info("the cluster has adopted the secret; clients with TLS need the new ca.pem");
-        if (wantedFingerprint() != null) remember();
+        if (wantedFingerprint() != null || isInEffect(server)) remember();
         if (logged == null) addCheckTo(server);
     }
 
@@ -139,10 +140,10 @@ final class SecretAdoption {
 
     private void remember() {
         try {
-            AtomicFile.replace(dir.resolve(FILE),
-                    (adopted + fingerprint + "\n").getBytes(StandardCharsets.UTF_8));
+            adopted.addIn(dir, fingerprint);
         } catch (IOException broken) {
-            log.warn("cannot write {}: {}", dir.resolve(FILE), FailureReason.of(broken));
+            log.warn("cannot write {}: {}", dir.resolve(AdoptedSecrets.NAME),
+                    FailureReason.of(broken));
         }
     }
 }

@@ -13,6 +13,8 @@ import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.redis.rdb.RdbFormatException;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.offline.FolderCheck;
+import org.bellwether.server.offline.PartialBackup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,6 +38,11 @@ public final class BackToRedisCommand implements Callable<Integer> {
         try (var _ = FolderOwner.keep(dir.resolve(ImageVolumes.NODE))) {
             new RedisHandover(dir).run(format);
             return Exit.OK;
+        } catch (StartException refused) {
+            var corruption = corruptionIn(dir.resolve(ImageVolumes.NODE));
+            throw corruption.isEmpty() || refused.getMessage().contains("--partial")
+                    ? refused
+                    : new StartException(refused.getMessage() + corruption, refused);
         } catch (UncheckedIOException failed) {
             throw unfinished(dir, failed.getMessage());
         } catch (IOException failed) {
@@ -60,7 +67,23 @@ public final class BackToRedisCommand implements Callable<Integer> {
     }
 
     private static Failure unfinished(Path dir, @Nullable String reason) {
+        var corruption = corruptionIn(dir.resolve(ImageVolumes.NODE));
         return new Failure(Exit.UNAVAILABLE, "cannot write Redis's files in " + dir + ": " + reason
-                + ". The node has all its data. Do not start Redis until this command succeeds");
+                + (corruption.isEmpty() ? ". The node has all its data" : corruption)
+                + ". Do not start Redis until this command succeeds");
+    }
+
+    /// Returns sentences to append to a message; none if the node's data is intact.
+    private static String corruptionIn(Path nodeDir) {
+        try {
+            return FolderCheck.run(nodeDir).findings().stream()
+                    .filter(finding -> finding.startsWith("tables/") || finding.startsWith("log/"))
+                    .findFirst()
+                    .map(finding -> ". The node's data is corrupt: " + finding + ". "
+                            + PartialBackup.adviceFor(nodeDir))
+                    .orElse("");
+        } catch (StartException movedOrInUse) {
+            return "";
+        }
     }
 }

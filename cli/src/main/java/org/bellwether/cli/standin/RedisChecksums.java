@@ -10,9 +10,12 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.folder.AtomicFile;
 
 /// Identifies Redis's files by their names and contents. A copy of a volume has other times, and
@@ -20,8 +23,13 @@ import org.bellwether.server.folder.AtomicFile;
 ///
 /// @param lines one for each file, as `sha256sum` prints it in Redis's directory
 record RedisChecksums(List<String> lines) {
-    private static final String FILE = "redis.sha256";
+    static final String FILE = "redis.sha256";
     private static final String SEPARATOR = "  ";
+
+    private static final Pattern LINE = Pattern.compile("[0-9a-f]{64}  [^\\p{Cntrl}\\ufffd]+");
+    /// Another content changes nearly all digits of a checksum, so a stored line that differs in at
+    /// most this many characters is corrupt, and its file is unchanged.
+    private static final int CORRUPT_CHARS_MAX = 4;
 
     static RedisChecksums of(RedisFiles files) throws IOException {
         var lines = new ArrayList<String>();
@@ -44,7 +52,16 @@ record RedisChecksums(List<String> lines) {
     /// Returns no lines for a node that has imported nothing.
     static RedisChecksums storedIn(Path nodeDir) throws IOException {
         var file = nodeDir.resolve(FILE);
-        return new RedisChecksums(Files.notExists(file) ? List.of() : Files.readAllLines(file));
+        if (Files.notExists(file)) return new RedisChecksums(List.of());
+        try {
+            // This decoder accepts any bytes, and only a line feed ends a line.
+            return new RedisChecksums(
+                    Arrays.stream(new String(Files.readAllBytes(file), UTF_8).split("\n", -1))
+                            .filter(line -> !line.isEmpty()).toList());
+        } catch (IOException unreadable) {
+            throw new IOException("cannot read " + file + ": " + FailureReason.of(unreadable),
+                    unreadable);
+        }
     }
 
     void storeIn(Path nodeDir) throws IOException {
@@ -64,8 +81,27 @@ record RedisChecksums(List<String> lines) {
 
     /// Returns the names of the files that have changed or appeared.
     List<String> changedSince(RedisChecksums earlier) {
-        return lines.stream().filter(line -> !earlier.lines.contains(line))
+        return lines.stream().filter(line -> !earlier.resembles(line))
                 .map(RedisChecksums::nameIn).toList();
+    }
+
+    /// Whether these stored lines are malformed, or have the present ones with a few wrong characters.
+    boolean isCorruptRecordOf(RedisChecksums present) {
+        return !lines.stream().allMatch(LINE.asMatchPredicate()) || present.lines.stream()
+                .anyMatch(line -> !lines.contains(line) && resembles(line));
+    }
+
+    /// Looks at every position, because a corrupt line feed joins two lines.
+    private boolean resembles(String line) {
+        var text = String.join("\n", lines) + "\n";
+        var wanted = line + "\n";
+        for (int at = 0; at + wanted.length() <= text.length(); at++) {
+            int wrong = 0;
+            for (int i = 0; i < wanted.length() && wrong <= CORRUPT_CHARS_MAX; i++)
+                if (text.charAt(at + i) != wanted.charAt(i)) wrong++;
+            if (wrong <= CORRUPT_CHARS_MAX) return true;
+        }
+        return false;
     }
 
     private static String nameIn(String line) {

@@ -79,14 +79,33 @@ final class RedisVolume {
     }
 
     private void requireUnchanged() throws IOException, StartException {
-        var changed = changedFiles();
-        if (changed.isEmpty()) return;
+        var present = RedisChecksums.of(files);
+        var stored = RedisChecksums.storedIn(nodeDir);
+        var changed = present.changedSince(stored);
+        var record = nodeDir.resolve(RedisChecksums.FILE);
+        boolean isCorrupt = stored.isCorruptRecordOf(present);
+        if (changed.isEmpty()) {
+            if (isCorrupt) repair(record, present);
+            return;
+        }
         throw new StartException("""
                 Redis's files in %s have changed or appeared since this node was created: %s. To \
                 keep the node's data, delete these files or move them elsewhere. To import Redis's \
                 data into a new cluster, stop any other nodes of this one, and move %s elsewhere; \
-                the node's own writes are then left behind"""
-                .formatted(files.dir(), String.join(", ", changed), nodeDir));
+                the node's own writes are then left behind. %s"""
+                .formatted(files.dir(), String.join(", ", changed), nodeDir, isCorrupt
+                        ? record + " is corrupt, so the files may also be unchanged"
+                        : "If Redis has not run since, the files are corrupt, and the node does"
+                                + " not need them"));
+    }
+
+    private void repair(Path record, RedisChecksums present) {
+        try {
+            present.storeIn(nodeDir);
+            log.warn("repaired {}, which was corrupt; check the disk", record);
+        } catch (IOException failed) {
+            log.warn("{} is corrupt, and cannot be repaired: {}", record, FailureReason.of(failed));
+        }
     }
 
     /// The image for `bell serve` keeps its node directly in the volume. [Bootstrap#isNode] would

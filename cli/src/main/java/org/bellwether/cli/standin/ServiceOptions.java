@@ -127,8 +127,15 @@ final class ServiceOptions {
 
     private List<String> ignoredSoFar(Path dir) throws IOException {
         if (settings.names().isEmpty() || !StartRecord.hasNode(dir)) return List.of();
-        var last = StartRecord.readIn(dir);
-        if (last != null) return last.ignored();
+        try {
+            var last = StartRecord.readIn(dir);
+            if (last != null) return last.ignored();
+        } catch (StartRecord.CorruptException corrupt) {
+            // An ignored password would leave the node open.
+            warnings.accept(corrupt.getMessage() + ". These settings take effect, even if the node"
+                    + " has ignored them so far: " + String.join(", ", settings.names()));
+            return List.of();
+        }
         // A node that `bell restore` has just created has had no clients.
         var access = AccessFiles.read(dir.resolve(ImageVolumes.NODE));
         return access == null || access.http() == null ? List.of() : settings.names();

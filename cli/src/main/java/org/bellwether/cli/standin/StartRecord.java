@@ -3,8 +3,10 @@ package org.bellwether.cli.standin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.Serial;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.FailureReason;
@@ -22,13 +24,25 @@ import org.jspecify.annotations.Nullable;
 record StartRecord(RedisFiles files, List<String> ignored) {
     private static final int FILE_NAMES = 3;
 
+    /// The file is not what [#save] has written.
+    static final class CorruptException extends IOException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        CorruptException(Path file) {
+            super(file + " is corrupt; the next start of the node writes it again");
+        }
+    }
+
     /// @param dir Redis's directory
     /// @return null if there is none
     static @Nullable StartRecord readIn(Path dir) throws IOException {
         var file = Files.exists(inNode(dir)) ? inNode(dir) : besideNode(dir);
         if (!Files.exists(file)) return null;
-        var lines = Files.readAllLines(file);
-        if (lines.size() < FILE_NAMES) throw new IOException(file + " is truncated");
+        var text = new String(Files.readAllBytes(file), UTF_8);
+        var lines = text.lines().toList();
+        if (lines.size() < FILE_NAMES || text.indexOf('\ufffd') >= 0)
+            throw new CorruptException(file);
         return new StartRecord(
                 new RedisFiles(dir, lines.get(0), false, lines.get(1), lines.get(2), true),
                 lines.subList(FILE_NAMES, lines.size()));
@@ -48,8 +62,9 @@ record StartRecord(RedisFiles files, List<String> ignored) {
             text.append(name).append('\n');
         ignored.forEach(name -> text.append(name).append('\n'));
         try {
-            if (Files.notExists(file) || !Files.readString(file).contentEquals(text))
-                AtomicFile.replace(file, text.toString().getBytes(UTF_8));
+            var content = text.toString().getBytes(UTF_8);
+            if (Files.notExists(file) || !Arrays.equals(Files.readAllBytes(file), content))
+                AtomicFile.replace(file, content);
             if (file.equals(inNode(dir))) Files.deleteIfExists(besideNode(dir));
         } catch (IOException failed) {
             System.err.println("bell: cannot write " + file + ": " + FailureReason.of(failed));

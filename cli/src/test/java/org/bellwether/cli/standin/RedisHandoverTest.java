@@ -81,6 +81,20 @@ class RedisHandoverTest {
     }
 
     @Test
+    void corruptDataIsNotCalledComplete() throws Exception {
+        serve("SET", "k", "needle");
+        try (var files = Files.walk(nodeDir)) {
+            for (var file : files.filter(each -> each.toString().endsWith(".sst")).toList()) {
+                var text = textOf(file).replace("needle", "noodle");
+                Files.writeString(file, text, ISO_8859_1);
+            }
+        }
+        var refusal = Typed.run("back-to-redis", "--dir", dir.toString());
+        assertTrue(refusal.contains("--partial") && !refusal.contains("has all its data"), refusal);
+        assertEquals(OLD_AOF, textOf(dir.resolve("own.aof")));
+    }
+
+    @Test
     void ttlsOfFieldsAreNotLostUnasked() throws Exception {
         serve("HSETEX", "h", "EX", 9999, "FIELDS", 1, "f", "v");
         goBack(Exit.NO, "--for redis-7.4");

@@ -1,5 +1,6 @@
 package org.bellwether.cli.standin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,8 +11,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
@@ -61,6 +65,35 @@ class RedisVolumeTest {
         Files.delete(dir.resolve("dump.rdb"));
         prepare();
         assertEquals("later", ask("GET", "k"));
+    }
+
+    @Test
+    void repairsItsChecksums_butRefusesAChangedFile() throws Exception {
+        write(AOF, commands("SET k a"));
+        write("dump.rdb", "REDIS0010");
+        prepare();
+        var record = nodeDir.resolve("redis.sha256");
+        var intact = Files.readAllBytes(record);
+        for (int at : List.of(0, 65, 70, 74, intact.length - 1)) {
+            for (int bit : List.of(0x01, 0x80)) {
+                var bytes = intact.clone();
+                bytes[at] ^= (byte) bit;
+                Files.write(record, bytes);
+                assertFound("redis.sha256: it is corrupt");
+                prepare();
+                assertEquals(new String(intact, UTF_8), Files.readString(record));
+            }
+        }
+        write("dump.rdb", "REDIS0011");
+        assertFound("dump.rdb: it does not match");
+        assertRefused("If Redis has not run since", this::prepare);
+        Files.write(record, new byte[100]);
+        assertRefused(record + " is corrupt", this::prepare);
+    }
+
+    private void assertFound(String finding) {
+        var report = Typed.run(Exit.NO, "check", "--dir", nodeDir.toString());
+        assertTrue(report.contains(finding), report);
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.bellwether.server.folder;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -39,17 +40,25 @@ public record AccessFiles(String authorities, String token, @Nullable Address ht
     /// @throws IOException if they cannot be read, for example by this user
     public static @Nullable AccessFiles read(Path dir) throws IOException {
         try {
-            var authorities = Files.readString(dir.resolve(AUTHORITIES), US_ASCII);
-            var token = Files.readString(dir.resolve(TOKEN), US_ASCII).strip();
+            var authorities = readText(dir.resolve(AUTHORITIES));
+            var token = readText(dir.resolve(TOKEN)).strip();
             return new AccessFiles(authorities, token, readAddress(dir.resolve(HTTP)));
         } catch (NoSuchFileException none) {
             return null;
         }
     }
 
+    private static String readText(Path file) throws IOException {
+        try {
+            return Files.readString(file, US_ASCII);
+        } catch (CharacterCodingException notText) {
+            throw new IOException(file + " is corrupt", notText);
+        }
+    }
+
     private static @Nullable Address readAddress(Path file) throws IOException {
         try {
-            return Address.parse(Files.readString(file, US_ASCII).strip());
+            return Address.parse(readText(file).strip());
         } catch (NoSuchFileException none) {
             return null;
         } catch (IllegalArgumentException garbled) {

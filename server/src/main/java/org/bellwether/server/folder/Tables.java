@@ -26,7 +26,7 @@ public record Tables(Storage storage, @Nullable FolderDisk disk) implements Auto
     /// Files by which the two kinds are recognized.
     static final String ROCKSDB_FILE = "active";
     private static final String ROCKSDB_STATES = "state-*";
-    static final String MEMORY_FILE = "tables";
+    public static final String MEMORY_FILE = "tables";
 
     public static Tables open(Path dir, StorageKind kind) throws StartException {
         return open(dir.resolve(FOLDER), kind, RocksConfig.DEFAULT);

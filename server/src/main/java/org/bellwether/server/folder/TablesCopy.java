@@ -47,6 +47,19 @@ public final class TablesCopy implements AutoCloseable {
         return Tables.open(copy, kind, RocksConfig.DEFAULT.withoutCompaction());
     }
 
+    /// Opens a copy of existing tables in another directory, for a command that only reads the node.
+    public static Tables openElsewhere(Path dir, StorageKind kind, Path scratch)
+            throws StartException, IOException {
+        var tables = dir.resolve(Tables.FOLDER);
+        var copy = Files.createDirectory(scratch.resolve(Tables.FOLDER));
+        if (kind == StorageKind.ROCKSDB) {
+            StateCopy.borrow(tables, copy);
+        } else {
+            StateCopy.refer(tables.resolve(Tables.MEMORY_FILE), copy.resolve(Tables.MEMORY_FILE));
+        }
+        return Tables.open(copy, kind, RocksConfig.DEFAULT.withoutCompaction());
+    }
+
     /// Both kinds write the file of [TablesOwner] when the node serves. RocksDB has written more
     /// files by then.
     private StorageKind likelyKind() {

@@ -10,9 +10,11 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.log.DamagedLogException;
 import org.bellwether.log.Identity;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.node.config.JoinRecord;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.StartException;
@@ -68,6 +70,7 @@ public final class ClusterRecovery {
         boolean hasLog = Bootstrap.isNode(dir);
         if (!hasLog && !Files.exists(old)) throw new StartException("there is no node in " + dir);
         var log = hasLog ? dir.resolve(DataFolder.LOG) : old;
+        requireIntactTables(dir);
         try (var copy = new TablesCopy(dir);
                 var node = StoppedNode.open(dir, log, identity -> {
                     if (hasLog)
@@ -101,7 +104,25 @@ public final class ClusterRecovery {
         } catch (IOException | StorageException | IllegalStateException broken) {
             throw new StartException("cannot recover " + dir + ": " + broken.getMessage()
                     + (hasLog && Files.exists(log) ? "; nothing was changed" : ""), broken);
+        } catch (StartException refused) {
+            if (!(refused.getCause() instanceof DamagedLogException corrupt)) throw refused;
+            throw new StartException("cannot recover " + dir + ", because its log is corrupt: "
+                    + corrupt.getMessage() + adviceOnCorruption(dir), corrupt);
         }
+    }
+
+    /// Opening the log checks that, before it changes anything.
+    private static void requireIntactTables(Path dir) throws StartException {
+        var findings = FolderCheck.corruptionOfTables(dir);
+        if (findings.isEmpty()) return;
+        throw new StartException("cannot recover " + dir + ", because its data is corrupt: "
+                + findings.getFirst()
+                + (findings.size() > 1 ? " (`bell check` lists all " + findings.size() + ")" : "")
+                + adviceOnCorruption(dir));
+    }
+
+    private static String adviceOnCorruption(Path dir) {
+        return "; nothing was changed. Choose another survivor. " + PartialBackup.adviceFor(dir);
     }
 
     /// Returns the cluster that [#recover] would abandon, or null if the directory has no node.
@@ -205,7 +226,14 @@ public final class ClusterRecovery {
     /// The log of a node that has just joined may have older settings than those with which it joined.
     private static SecurityRecord security(Path dir, StoppedNode node) throws IOException {
         var inLog = node.lastMembership().security();
-        var joined = new JoinFiles(dir).read(node.identity);
+        JoinRecord joined;
+        try {
+            joined = new JoinFiles(dir).read(node.identity);
+        } catch (IOException corrupt) {
+            // A log that lists the node has reached the settings with which it joined.
+            if (node.self() == null) throw corrupt;
+            return inLog;
+        }
         return joined != null && joined.security().version() > inLog.version()
                 ? joined.security()
                 : inLog;

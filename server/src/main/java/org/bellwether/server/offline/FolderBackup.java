@@ -3,11 +3,14 @@ package org.bellwether.server.offline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.bellwether.log.DamagedLogException;
+import org.bellwether.node.log.MismatchedTablesException;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.server.folder.BackupFile;
 import org.bellwether.server.folder.BackupFile.Summary;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 
 /// Backs up a node that is not running.
@@ -32,7 +35,8 @@ public final class FolderBackup {
             throw new StartException("there is no node in " + dir);
         }
         try (var part = AtomicFile.createOutput(file);
-                var node = StoppedNode.openToRead(dir)) {
+                var scratch = new ScratchFolder(file);
+                var node = StoppedNode.openToRead(dir, scratch.path())) {
             node.apply(node.committedThrough());
             long leftOut = node.recovered.last().index() - node.storage().appliedIndex();
             try (var all = node.storage().view()) {
@@ -52,7 +56,26 @@ public final class FolderBackup {
             }
             return summary;
         } catch (IOException | StorageException | IllegalStateException failed) {
-            throw new StartException("cannot back up " + dir + ": " + failed.getMessage(), failed);
+            throw new StartException("cannot back up " + dir + ": " + failed.getMessage()
+                    + adviceAfter(failed, dir), failed);
+        } catch (StartException refused) {
+            var advice = adviceAfter(refused, dir);
+            throw advice.isEmpty()
+                    ? refused
+                    : new StartException(refused.getMessage() + advice, refused);
         }
+    }
+
+    private static String adviceAfter(Throwable failure, Path dir) {
+        for (var cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof StorageDamagedException || cause instanceof DamagedLogException
+                    || cause instanceof BackupFile.DamagedException
+                    || cause instanceof MismatchedTablesException)
+                return ". The node's data is corrupt. " + PartialBackup.adviceFor(dir);
+        }
+        // A missing table file looks like any other error of the disk.
+        return FolderCheck.corruptionOfTables(dir).isEmpty()
+                ? ""
+                : ". The node's data is corrupt. " + PartialBackup.adviceFor(dir);
     }
 }

@@ -1,13 +1,17 @@
 package org.bellwether.server.offline;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.disk.Disk;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.log.DamagedLogException;
 import org.bellwether.log.LogCheck;
+import org.bellwether.log.ReadableLog;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
@@ -16,8 +20,8 @@ import org.bellwether.server.folder.JoinFiles;
 import org.bellwether.server.folder.Tables;
 import org.bellwether.server.folder.TablesOwner;
 import org.bellwether.server.folder.WrongTablesFolder;
-import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
+import org.bellwether.storage.TableFormat;
 import org.bellwether.storage.rocksdb.Inspection;
 import org.bellwether.storage.rocksdb.RocksConfig;
 import org.bellwether.transport.SnapshotHead;
@@ -48,11 +52,13 @@ public final class FolderCheck {
     public static Report run(Path dir) throws StartException {
         if (!Bootstrap.isNode(dir)) {
             Bootstrap.refuseUnfinishedCommand(dir);
+            var findings = SmallFilesCheck.ofJoin(dir);
+            if (!findings.isEmpty()) return new Report("a node that has not joined yet", findings);
             throw new StartException("there is no node in " + dir);
         }
         var disk = DataFolder.open(dir);
         try {
-            return new FolderCheck(dir, LogCheck.run(disk)).run();
+            return run(dir, disk);
         } catch (IOException broken) {
             throw new StartException("cannot check " + dir + ": " + broken.getMessage(), broken);
         } finally {
@@ -60,9 +66,36 @@ public final class FolderCheck {
         }
     }
 
+    private static Report run(Path dir, Disk disk) throws IOException {
+        try {
+            return new FolderCheck(dir, LogCheck.run(disk)).run();
+        } catch (DamagedLogException ballot) {
+            var identity = new ReadableLog(disk).identity();
+            if (identity != null)
+                return new FolderCheck(dir, LogCheck.withoutBallot(disk, identity, ballot)).run();
+            var findings = new ArrayList<>(List.of("log/" + ballot.getMessage()));
+            var tables = tables(dir, findings);
+            findings.addAll(SmallFilesCheck.findingsIn(dir));
+            return new Report("a node whose log cannot be read; " + tables.what(), findings);
+        }
+    }
+
+    /// Reads all files and rows of a stopped node's tables, and returns what is wrong with them.
+    public static List<String> corruptionOfTables(Path dir) {
+        var findings = new ArrayList<String>();
+        try {
+            tables(dir, findings);
+            return findings;
+        } catch (IOException inUse) {
+            // The caller's own access to the tables reports that.
+            return List.of();
+        }
+    }
+
     private Report run() throws IOException {
-        var tables = tables();
+        var tables = tables(dir, findings);
         compareWithLog(tables);
+        findings.addAll(SmallFilesCheck.findingsIn(dir));
         return new Report(
                 "node %s of cluster %s; %s; %s%s%s"
                         .formatted(log.identity().node(), log.identity().cluster(), describeLog(),
@@ -87,13 +120,15 @@ public final class FolderCheck {
                                 + log.torn() + ")");
     }
 
-    private Found tables() throws IOException {
+    private static Found tables(Path dir, List<String> findings) throws IOException {
         var folder = dir.resolve(Tables.FOLDER);
         var kind = Tables.kindOf(folder);
         if (kind == null) {
             if (Files.exists(folder)) return new Found("no data yet in tables/", 0, Bytes.EMPTY);
             return new Found("no data yet", 0, Bytes.EMPTY);
         }
+        // Tables that are in use, or that this user may not open, are not corrupt.
+        new FolderDisk(folder).close();
         return switch (kind) {
             case ROCKSDB -> {
                 var found = Inspection.of(folder, RocksConfig.DEFAULT);
@@ -104,11 +139,14 @@ public final class FolderCheck {
                         found.metadata().appliedIndex(), found.origin());
             }
             case MEMORY -> {
-                try (var disk = new FolderDisk(folder); var storage = new MemoryStorage(disk)) {
-                    yield new Found("data in memory, saved as of entry " + storage.appliedIndex(),
-                            storage.appliedIndex(), storage.origin());
-                } catch (StorageException damaged) {
-                    findings.add("tables/" + damaged.getMessage());
+                try (var in = new BufferedInputStream(
+                        Files.newInputStream(folder.resolve(Tables.MEMORY_FILE)))) {
+                    var head = TableFormat.read(in::readNBytes, (_, _) -> true);
+                    long applied = head.metadata().appliedIndex();
+                    yield new Found("data in memory, saved as of entry " + applied, applied,
+                            head.origin());
+                } catch (StorageException | IOException damaged) {
+                    findings.add("tables/file " + Tables.MEMORY_FILE + ", " + damaged.getMessage());
                     yield new Found("data in memory", 0, Bytes.EMPTY);
                 }
             }
@@ -179,8 +217,11 @@ public final class FolderCheck {
         if (Files.exists(dir.resolve(DataFolder.OLD_LOG)))
             notes.append("; the log before a recovery in ").append(DataFolder.OLD_LOG)
                     .append('/');
-        if (DataFolder.wasRemoved(dir, log.identity().node()))
+        if (Files.isReadable(dir.resolve("removed"))
+                && DataFolder.wasRemoved(dir, log.identity().node()))
             notes.append("; the node was removed from its cluster, and cannot be started");
+        if (Files.exists(dir.resolve("copy")))
+            notes.append("; a start has found this directory to be a copy (the file 'copy')");
         return notes.toString();
     }
 }

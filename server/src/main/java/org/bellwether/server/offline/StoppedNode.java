@@ -20,6 +20,7 @@ import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.DataFolder;
 import org.bellwether.server.folder.MemberHistory;
 import org.bellwether.server.folder.Tables;
+import org.bellwether.server.folder.TablesCopy;
 import org.bellwether.server.folder.TablesOwner;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
@@ -66,13 +67,17 @@ public final class StoppedNode implements AutoCloseable {
         });
     }
 
-    /// Opens a node without changing its folder. If the node has saved no tables yet, they are
+    /// Opens a node without changing its tables. If the node has saved no tables yet, they are
     /// created from its log, in memory.
-    static StoppedNode openToRead(Path dir) throws StartException {
+    ///
+    /// @param scratch gets a copy of the tables
+    static StoppedNode openToRead(Path dir, Path scratch) throws StartException {
         return open(dir, dir.resolve(DataFolder.LOG), identity -> {
             TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
             var kind = Tables.kindOf(dir.resolve(Tables.FOLDER));
-            return kind == null ? new Tables(new MemoryStorage(), null) : Tables.open(dir, kind);
+            return kind == null
+                    ? new Tables(new MemoryStorage(), null)
+                    : TablesCopy.openElsewhere(dir, kind, scratch);
         });
     }
 

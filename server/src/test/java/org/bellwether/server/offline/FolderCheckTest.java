@@ -30,6 +30,8 @@ import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A check must report every folder that a start refuses.
 class FolderCheckTest {
@@ -148,7 +150,8 @@ class FolderCheckTest {
         for (var bad : List.of("", said + "x", said.replace("version 1", "version 3"))) {
             Files.writeString(owner, bad);
             assertTrue(FolderCheck.run(node).findings().getFirst().contains("is corrupt"));
-            assertRefused(node, "if the data is this node's, remove it");
+            startAndStop(node);
+            assertEquals(said, Files.readString(owner));
         }
     }
 
@@ -218,6 +221,30 @@ class FolderCheckTest {
         seat[3] ^= 1;
         Files.write(node.resolve("seat"), seat);
         assertTrue(FolderCheck.run(node).findings().getFirst().contains("fails its checksum"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secrets.adopted", "ca.pem", "join.nonce", "join.reserved", "listen",
+            "removed"})
+    void aCorruptSmallFileIsNamed(String name) throws Exception {
+        Files.write(node.resolve(name), new byte[]{'a', (byte) 0xe1, '\n'});
+        var findings = FolderCheck.run(node).findings();
+        assertEquals(1, findings.size(), findings::toString);
+        assertTrue(findings.getFirst().contains(name), findings::toString);
+    }
+
+    @Test
+    void aLostBallotIsOneFindingAmongOthers() throws Exception {
+        saveTables(1);
+        Files.write(node.resolve("tables/tables"), new byte[100]);
+        var ballot = Files.write(node.resolve("log/ballot"), new byte[8192]);
+        for (var problem : List.of("neither copy", "no file 'ballot'")) {
+            var findings = FolderCheck.run(node).findings();
+            assertEquals(2, findings.size(), findings::toString);
+            assertTrue(findings.getFirst().contains(problem), findings::toString);
+            assertTrue(findings.getLast().startsWith("tables/file tables"), findings::toString);
+            Files.deleteIfExists(ballot);
+        }
     }
 
     @Test

@@ -407,8 +407,9 @@ class ArchitectureTest {
             module("server.offline")
                     .uses("api", "archive.backups", "archive.backups.format", "disk",
                             "frontend.security", "legacy", "log", "machine", "machine.call",
-                            "machine.history", "machine.keyspace", "node.config", "node.log",
-                            "raft", "redis", "request", "server.config", "server.folder",
+                            "machine.history", "machine.keyspace", "machine.rows", "node.config",
+                            "node.log", "raft", "redis", "request", "server.config",
+                            "server.folder",
                             "server.transport", "storage", "storage.rocksdb", "transport")
                     .outside(JDK, SLF4J),
             module("server.debug").uses("http.exchange", "api").outside(JDK, "com.sun.management..",
@@ -499,7 +500,8 @@ class ArchitectureTest {
                     .uses("archive.importing", "archive.importing.files", "archive.resp",
                             "cli.moving", "cli.options", "cli.serve", "disk", "frontend.security",
                             "frontend.tls", "node.config", "redis.dump", "redis.rdb",
-                            "resp.config", "server", "server.config", "server.folder")
+                            "resp.config", "server", "server.config", "server.folder",
+                            "server.offline")
                     .outside(JDK_SECURITY, "org.slf4j.."),
             commands("cli.keys").uses("frontend.json").outside("io.avaje.."),
             commands("cli.kubernetes").uses("frontend.tls", "frontend.security"),
@@ -512,7 +514,7 @@ class ArchitectureTest {
             commands("cli.backup")
                     .uses("archive.backups", "archive.backups.format", "archive.backups.store",
                             "storage", "raft")
-                    .uses("server.offline", "server.folder", "server.config"),
+                    .uses("cli.standin", "server.offline", "server.folder", "server.config"),
             commands("cli.moving")
                     .uses("archive.importing", "archive.importing.files", "archive.importing.live",
                             "archive.importing.source", "archive.resp", "etcd.importing",

@@ -1,0 +1,58 @@
+package org.bellwether.cli.backup;
+
+import java.util.Arrays;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
+import org.bellwether.cli.terminal.Printable;
+import org.bellwether.server.offline.PartialBackup;
+
+/// Prints what a partial backup lacks, one line each, and counts the keys.
+final class LossPrinter implements PartialBackup.Report {
+    private long missing;
+    private long outdated;
+    private long ranges;
+
+    @Override
+    public void corruption(String finding) {
+        System.out.println("corrupt: " + Printable.line(finding));
+    }
+
+    @Override
+    public void loss(String what) {
+        System.out.println("warning: " + Printable.line(what));
+    }
+
+    @Override
+    public void key(int database, Bytes key, boolean isSaved) {
+        if (isSaved)
+            outdated++;
+        else
+            missing++;
+        System.out.println((isSaved ? "may be outdated" : "missing") + ": database " + database
+                + ", key " + quoted(key));
+    }
+
+    @Override
+    public void range(int database, KeyRange keys) {
+        ranges++;
+        var end = keys.to();
+        System.out.println("may be missing: database " + database + ", keys from "
+                + (keys.from().isEmpty() ? "the first" : bound(keys.from())) + " to "
+                + (end == null ? "the last" : bound(end)));
+    }
+
+    /// A final zero byte only says on which side of the bound the key itself is.
+    private static String bound(Bytes key) {
+        int last = key.length() - 1;
+        return quoted(key.array()[last] == 0 ? Bytes.wrap(Arrays.copyOf(key.array(), last)) : key);
+    }
+
+    private static String quoted(Bytes key) {
+        return "'" + Printable.line(key.array()) + "'";
+    }
+
+    String totals() {
+        return "keys missing: %d; keys that may be outdated: %d; ranges that may lack further keys: %d"
+                .formatted(missing, outdated, ranges);
+    }
+}
