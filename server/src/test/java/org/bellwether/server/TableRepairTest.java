@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -141,6 +143,18 @@ class TableRepairTest {
         }
         restart(0, _ -> {});
         awaitAllKeys(0);
+    }
+
+    @Test
+    void singleNodeRefusesOnlyTheWritesThatMeetItsBadBlock() throws Exception {
+        startCluster(1, StorageKind.ROCKSDB);
+        restart(0, tables -> flipBit(largest(tables, ".sst")));
+        var client = running.getFirst().client(Runnable::run);
+        var outcomes = IntStream.range(0, KEYS)
+                .mapToObj(key -> new Command.Delete(Bytes.utf8("key " + key), Condition.ALWAYS))
+                .map(delete -> client.write(delete, TIMEOUT).join()).toList();
+        assertEquals(KEYS - 1, outcomes.stream().filter(Outcome.Applied.class::isInstance).count());
+        assertTrue(outcomes.toString().contains("is corrupt"), outcomes::toString);
     }
 
     @Test

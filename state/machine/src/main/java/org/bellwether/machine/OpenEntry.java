@@ -2,6 +2,7 @@ package org.bellwether.machine;
 
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -35,6 +36,7 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +77,7 @@ public final class OpenEntry {
     private boolean isSpoiled;
     private @Nullable ChangedKeyspace finalRows;
     private boolean isFinalReadOver;
+    private @Nullable Consumer<StorageDamagedException> onUnreadable;
     private @Nullable Executed finished;
 
     /// The result of an entry.
@@ -115,6 +118,21 @@ public final class OpenEntry {
         return this;
     }
 
+    /// Refuses the writes and reads that meet damaged rows, instead of throwing.
+    ///
+    /// @param listener is called on the thread that executes
+    public OpenEntry refusingUnreadable(Consumer<StorageDamagedException> listener) {
+        onUnreadable = listener;
+        return this;
+    }
+
+    private Outcome refuseUnreadable(StorageDamagedException damaged) {
+        if (onUnreadable == null) throw damaged;
+        onUnreadable.accept(damaged);
+        return new Outcome.Refused(new Refusal.Rejected(
+                "ERR the stored data of this key is corrupt; the node's log says more"));
+    }
+
     private ChangedKeyspace newKeyspace(RowReader rows) {
         return ChangedKeyspace.forMutations(rows, start.catalog(), now,
                 new ChangeNotifier(start.interest(), now));
@@ -139,6 +157,9 @@ public final class OpenEntry {
         } catch (WorkLimitException tooMuch) {
             takeBack();
             return new Outcome.Refused(tooMuch.refusal());
+        } catch (StorageDamagedException damaged) {
+            takeBack();
+            return refuseUnreadable(damaged);
         } catch (TurnOverException | StorageException interrupted) {
             takeBack();
             throw interrupted;
@@ -156,9 +177,13 @@ public final class OpenEntry {
     public Outcome read(Read.Plain read) {
         begin();
         if (usedKeys != null) usedKeys.note(read);
-        var outcome = new KeyReader(keyspace, readCalls).answer(0, read);
-        replyBytes += outcome.valueBytes();
-        return outcome;
+        try {
+            var outcome = new KeyReader(keyspace, readCalls).answer(0, read);
+            replyBytes += outcome.valueBytes();
+            return outcome;
+        } catch (StorageDamagedException damaged) {
+            return refuseUnreadable(damaged);
+        }
     }
 
     /// Answers a read as a node does that has just applied this entry. No write may follow.

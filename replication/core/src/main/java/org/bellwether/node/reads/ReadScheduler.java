@@ -377,7 +377,7 @@ final class ReadScheduler {
     private Outcome unreadable(StorageDamagedException damaged) {
         context.tablesDamaged(TableDamage.badBlock(damaged));
         return new Outcome.Overloaded(Outcome.Busy.NOT_READY,
-                "this node's copy of the key is corrupt; use another node");
+                "this node's copy of the key is corrupt");
     }
 
     private @Nullable Outcome lookUpRows(Read.Plain read, @Nullable ReadCaller caller,
