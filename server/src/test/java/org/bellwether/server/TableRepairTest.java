@@ -238,7 +238,8 @@ class TableRepairTest {
             var outcome = client.read(new Read.Get(Bytes.utf8("key " + key)),
                     Consistency.LINEARIZABLE, TIMEOUT).join();
             if (outcome instanceof Outcome.Applied(var result, var _)) {
-                assertEquals(valueOf(key), assertInstanceOf(Result.Found.class, result).value().value());
+                assertEquals(valueOf(key),
+                        assertInstanceOf(Result.Found.class, result).value().value());
                 readable++;
             }
         }

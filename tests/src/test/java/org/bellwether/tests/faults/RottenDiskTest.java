@@ -81,14 +81,13 @@ class RottenDiskTest {
         var found = Typed.run(Exit.NO, "check", "--dir", folder.toString());
         assertTrue(found.contains("tables/") && found.contains(".sst"), found);
         try (var node = BellProcess.start("serve", "--dir", folder.toString())) {
-            // If the node serves, no read has met the damage yet. Entries of the log may meet it first.
-            Await.until("the node to serve, or to end", () -> !node.isAlive()
-                    || node.lines().stream().anyMatch(line -> line.startsWith("serving")));
+            node.awaitLine("serving");
             int told = readAll();
             assertTrue(told > 0, "the node read damaged data without an error");
-            assertEquals(Exit.HALTED, node.awaitExit(), node::text);
-            expectReason(node, "cannot read the stored data: Corruption, ", ".sst");
-            assertTrue(node.text().contains("replaces its data from another node"), node::text);
+            assertTrue(told < KEYS / 2, "the node serves the other keys");
+            assertTrue(node.isAlive(), node::text);
+            assertTrue(node.lines().stream().anyMatch(line -> line.contains("data is corrupt")
+                    && line.contains("Corruption, ") && line.contains(".sst")), node::text);
         }
     }
 
