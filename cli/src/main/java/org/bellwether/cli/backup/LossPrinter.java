@@ -52,7 +52,7 @@ final class LossPrinter implements PartialBackup.Report {
     }
 
     String totals() {
-        return "keys missing: %d; keys that may be outdated: %d; ranges that may lack further keys: %d"
+        return "named as missing: %d; as outdated: %d; ranges that may lack further keys: %d"
                 .formatted(missing, outdated, ranges);
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// hard links, so the copy needs almost no space.
 public final class TablesCopy implements AutoCloseable {
     private static final String NAME = "recovering";
+    private static final long SCRATCH_ROW_BYTES = 4 << 20;
 
     private final Path tables;
     private final Path copy;
@@ -45,6 +46,11 @@ public final class TablesCopy implements AutoCloseable {
             Folders.link(tables.resolve(Tables.MEMORY_FILE), copy.resolve(Tables.MEMORY_FILE));
         var kind = found != null ? found : defaultKind != null ? defaultKind : likelyKind();
         return Tables.open(copy, kind, RocksConfig.DEFAULT.withoutCompaction());
+    }
+
+    /// Opens new tables that take little of the heap, so that a command can have several.
+    public static Tables openScratch(Path folder, StorageKind kind) throws StartException {
+        return Tables.open(folder, kind, RocksConfig.DEFAULT.withRowBytes(SCRATCH_ROW_BYTES));
     }
 
     /// Opens a copy of existing tables in another directory, for a command that only reads the node.

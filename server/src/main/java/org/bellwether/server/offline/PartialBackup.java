@@ -32,6 +32,7 @@ import org.bellwether.server.folder.BackupFile;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.DataFolder;
 import org.bellwether.server.folder.Tables;
+import org.bellwether.server.folder.TablesCopy;
 import org.bellwether.server.folder.TablesOwner;
 import org.bellwether.storage.KeyRangeSet;
 import org.bellwether.storage.ReadableRows;
@@ -112,7 +113,7 @@ public final class PartialBackup {
             var summary = BackupFile.check(part.path());
             part.commit(false);
             return new Outcome(summary, backup.isComplete, !findings.isEmpty());
-        } catch (IOException | StorageException failed) {
+        } catch (IOException | StorageException | IllegalStateException failed) {
             throw new StartException("cannot back up " + dir + ": " + failed.getMessage(), failed);
         }
     }
@@ -129,8 +130,8 @@ public final class PartialBackup {
                 ? StorageKind.ROCKSDB
                 : StorageKind.MEMORY;
         try (var states = kind == StorageKind.ROCKSDB ? new ReadableStates(tables, scratch) : null;
-                var data = Tables.open(scratch.resolve("data"), scratchKind);
-                var notes = Tables.open(scratch.resolve("notes"), scratchKind)) {
+                var data = TablesCopy.openScratch(scratch.resolve("data"), scratchKind);
+                var notes = TablesCopy.openScratch(scratch.resolve("notes"), scratchKind)) {
             List<ReadableRows> ways = states != null
                     ? states.find()
                     : kind == null
