@@ -179,4 +179,9 @@ public class ForwardingStorage implements Storage {
     public void noteDamage(TableDamage damage) {
         real.noteDamage(damage);
     }
+
+    @Override
+    public boolean hasRoomForCopy() {
+        return real.hasRoomForCopy();
+    }
 }

@@ -50,6 +50,11 @@ public interface SnapshotStorage extends AppliedState {
         return false;
     }
 
+    /// Whether a [#restore] of as many rows as the tables have would probably fit. Called on the event loop.
+    default boolean hasRoomForCopy() {
+        return true;
+    }
+
     /// Starts a new state next to the current one, which stays unchanged. Called on a background thread.
     ///
     /// @throws StorageFullException if the disk is full

@@ -71,6 +71,7 @@ public final class TableRepair {
     /// Whether the tables are older than what Raft has delivered, and catch up from the log.
     private boolean isReapplying;
     private boolean isArchiving;
+    private boolean hasRoom = true;
     private int heartbeatsUntilFetch;
     private int heartbeatsAsLeader;
     private int recentRepairs;
@@ -243,8 +244,17 @@ public final class TableRepair {
         } else if (--heartbeatsUntilFetch <= 0 && !isPausing(nowNanos)
                 && (!raft.leads() || heartbeatsAsLeader > HANDOVER_HEARTBEATS || lacksTables)) {
             heartbeatsUntilFetch = RETRY_HEARTBEATS;
-            fetch.repairFromAny();
+            fetchIfRoom();
         }
+    }
+
+    /// An attempt without space would fill the disk, on which the node may still be serving.
+    private void fetchIfRoom() {
+        boolean hadRoom = hasRoom;
+        hasRoom = storage.hasRoomForCopy();
+        if (hasRoom)
+            fetch.repairFromAny();
+        else if (hadRoom) log.warn("the repair waits for disk space for a second copy of the data");
     }
 
     private boolean isPausing(long nowNanos) {

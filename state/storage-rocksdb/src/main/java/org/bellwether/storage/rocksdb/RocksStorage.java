@@ -372,6 +372,11 @@ public final class RocksStorage implements Storage {
         return database.isShortOfSpace();
     }
 
+    @Override
+    public boolean hasRoomForCopy() {
+        return folder.path().toFile().getUsableSpace() > database.fileBytes();
+    }
+
     /// Returns what RocksDB reports about itself, or null if the storage is closed. It can be called on any thread, and may
     /// wait for RocksDB.
     @Nullable
