@@ -21,6 +21,8 @@ final class BallotFile implements AutoCloseable {
             + " bytes, which are zero except for its two copies";
 
     private final DiskFile file;
+    /// Stays open, because closing it would release the process's lock on the file.
+    private Disk.@Nullable ReadableFile uncached;
     private BallotSlot newest;
     /// Which copies differ from the newest one.
     private final boolean[] stale;
@@ -144,6 +146,49 @@ final class BallotFile implements AutoCloseable {
         writeCopy(1 - first, newest);
     }
 
+    /// Returns why the file is corrupt on the disk, or null.
+    @Nullable
+    String findCorruption(Disk disk) throws IOException {
+        if (!disk.names().contains(NAME)) return "it is missing";
+        // After a write that lacked space, the copies differ until the next one.
+        if (staleCopyAt() >= 0) return null;
+        if (file.size() != BYTES) return UNEXPECTED_BYTES;
+        for (int copy = 0; copy < SLOTS; copy++) {
+            if (!readBlock(disk, copy).equals(block()))
+                return "offset " + copy * SLOT_DISTANCE + ": a copy of the ballot has changed";
+        }
+        return null;
+    }
+
+    /// Returns zeros for what cannot be read.
+    private ByteBuffer readBlock(Disk disk, int copy) throws IOException {
+        if (uncached == null) uncached = disk.openUncached(NAME);
+        var block = ByteBuffer.allocate(SLOT_DISTANCE);
+        try {
+            uncached.read(block, (long) copy * SLOT_DISTANCE);
+            return block.clear();
+        } catch (IOException badSector) {
+            return ByteBuffer.allocate(SLOT_DISTANCE);
+        }
+    }
+
+    private ByteBuffer block() {
+        return ByteBuffer.allocate(SLOT_DISTANCE).put(newest.encode()).clear();
+    }
+
+    /// Writes both copies from memory, a valid one last. It writes whole blocks, so that the kernel
+    /// need not read a bad sector first.
+    void rewrite(Disk disk) throws IOException {
+        if (!disk.names().contains(NAME)) return;
+        int first = newest.equals(BallotSlot.decode(readBlock(disk, 0))) ? 1 : 0;
+        for (int copy : new int[]{first, 1 - first}) {
+            stale[copy] = true;
+            file.write(new ByteBuffer[]{block()}, (long) copy * SLOT_DISTANCE);
+            file.sync();
+            stale[copy] = false;
+        }
+    }
+
     private void writeCopy(int copy, BallotSlot slot) throws IOException {
         stale[copy] = true;
         file.write(new ByteBuffer[]{slot.encode()}, (long) copy * SLOT_DISTANCE);
@@ -153,6 +198,8 @@ final class BallotFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        file.close();
+        try (file) {
+            if (uncached != null) uncached.close();
+        }
     }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.bellwether.disk.Disk;
 import org.bellwether.disk.Disk.DiskFile;
+import org.bellwether.disk.FileScanner;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,19 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
                 .putInt(BOOTSTRAP_LENGTH, bootstrap.bytes())
                 .putInt(BOOTSTRAP_CRC, bootstrap.payloadCrc());
         return FileHeader.seal(header);
+    }
+
+    /// Returns why the file on the disk does not hold this base, or null.
+    @Nullable
+    String findCorruption(Disk disk) throws IOException {
+        return FileScanner.findCorruption(() -> disk.openUncached(NAME), () -> {}, in -> {
+            for (var part : List.of(encode(), ByteBuffer.wrap(membership.payload()),
+                    ByteBuffer.wrap(bootstrap.payload()))) {
+                if (!in.read(part.remaining()).equals(part))
+                    throw new IOException("its content has changed");
+            }
+            if (in.position() < in.size()) throw new IOException("it has the wrong size");
+        });
     }
 
     /// Reads the file and changes nothing.

@@ -52,6 +52,8 @@ public final class SegmentedLog implements LogStore {
     private @Nullable Recovered recovered;
 
     private Position base = Position.NONE;
+    /// The content of the file `base`; null if there is none.
+    private @Nullable LogBase baseFile;
     private Position last = Position.NONE;
     private int lastChecksum;
     private long syncedOffset;
@@ -147,6 +149,7 @@ public final class SegmentedLog implements LogStore {
                 finishRestart(kept);
             } else {
                 if (kept != null) base = kept.position();
+                baseFile = kept;
                 takeOver(found, kept);
             }
             recovered = new Recovered(ballots.ballot(), base, found.termStarts(), last, commitIndex,
@@ -423,7 +426,10 @@ public final class SegmentedLog implements LogStore {
             }
             commitIndex = Math.max(commitIndex, through);
             var compacted = compaction.run(through, keepBytes);
-            if (compacted != null) base = compacted.position();
+            if (compacted != null) {
+                base = compacted.position();
+                baseFile = compacted;
+            }
             return base;
         });
     }
@@ -457,6 +463,7 @@ public final class SegmentedLog implements LogStore {
         segments.reset(List.of(restart.finish(plan)));
         memberships.reset(plan, List.of());
         base = plan.position();
+        baseFile = plan.withoutRestart();
         last = base;
         lastChecksum = plan.checksum();
         commitIndex = base.index();
@@ -525,6 +532,68 @@ public final class SegmentedLog implements LogStore {
             }
             return new LogSpace(level, left);
         });
+    }
+
+    /// Returns the segments, for a verification on another thread.
+    public List<SegmentFile> segmentFiles() throws IOException {
+        requireFinished();
+        var files = new ArrayList<SegmentFile>();
+        for (int i = 0; i < segments.size(); i++) {
+            var segment = segments.get(i);
+            long end = Math.min(segment.end(), syncedOffset - segment.header.baseOffset());
+            files.add(new SegmentFile(disk, segment.header, end));
+        }
+        return files;
+    }
+
+    /// Compares the files `ballot` and `base` on the disk with what this log has in memory.
+    ///
+    /// @return a reason for each one that is corrupt
+    public List<String> verifySmallFiles() throws IOException {
+        requireFinished();
+        var found = new ArrayList<String>();
+        var ofBallot = ballots().findCorruption(disk);
+        if (ofBallot != null) found.add("file " + BallotFile.NAME + ": " + ofBallot);
+        var ofBase = baseFile == null ? null : baseFile.findCorruption(disk);
+        if (ofBase != null) found.add("file " + LogBase.NAME + ": " + ofBase);
+        return found;
+    }
+
+    /// Writes the files `ballot` and `base` again from memory, as far as the disk has space.
+    public void rewriteSmallFiles() throws IOException {
+        requireFinished();
+        failingForGood(() -> {
+            try {
+                ballots().rewrite(disk);
+                if (baseFile != null) baseFile.write(disk);
+            } catch (DiskFullException later) {
+                // Neither file is worse than before.
+            }
+            return base;
+        });
+    }
+
+    /// Ends a corrupt segment if it is the active one, so that [#compact] can remove it.
+    ///
+    /// @return the index through which the log must be compacted for that; 0 if it cannot be now
+    public long retire(SegmentFile corrupt) throws IOException {
+        requireFinished();
+        for (int i = 0; i < segments.size(); i++) {
+            var segment = segments.get(i);
+            try {
+                // Each new base needs a membership, and a compaction that cannot read it fails the log.
+                memberships.at(segment.nextIndex() - 1);
+            } catch (IOException unreadable) {
+                return 0;
+            }
+            if (!segment.name.equals(corrupt.name())) continue;
+            if (i < segments.size() - 1) return segment.nextIndex() - 1;
+            recovered = null;
+            return !segment.isEmpty() && unsynced.isEmpty() && failingForGood(this::roll)
+                    ? last.index()
+                    : 0;
+        }
+        return 0;
     }
 
     /// Also records in the ballot file where the log ends, so that the next start detects damage at

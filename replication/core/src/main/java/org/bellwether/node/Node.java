@@ -16,6 +16,7 @@ import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.node.integrity.PeerIntegrity;
+import org.bellwether.node.integrity.ScrubTarget;
 import org.bellwether.node.log.Startup;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.PendingTransfers;
@@ -276,6 +277,10 @@ public final class Node {
 
     public PeerIntegrity integrity() {
         return wiring.maintenance.integrity();
+    }
+
+    public ScrubTarget scrubTarget() {
+        return wiring.maintenance.scrubTarget();
     }
 
     public QueueReports queues() {

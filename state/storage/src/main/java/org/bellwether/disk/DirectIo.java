@@ -40,6 +40,24 @@ final class DirectIo {
         }
     }
 
+    /// Opens a file to read whole blocks.
+    ///
+    /// @return null if the file system does not support it, or needs larger blocks
+    static @Nullable FileChannel openToRead(Path path) throws IOException {
+        if (OPTION == null) return null;
+        FileChannel opened = null;
+        try {
+            opened = FileChannel.open(path, StandardOpenOption.READ, OPTION);
+            // Behind the end, so that a bad sector cannot fail the probe.
+            opened.read(ByteBuffer.allocate(Disk.BLOCK_BYTES),
+                    (opened.size() & -Disk.BLOCK_BYTES) + Disk.BLOCK_BYTES);
+            return opened;
+        } catch (IOException | UnsupportedOperationException unfit) {
+            if (opened != null) opened.close();
+            return null;
+        }
+    }
+
     /// By reflection, because the compiler treats it as internal, although the module
     /// `jdk.unsupported` exports it.
     private static @Nullable OpenOption option() {

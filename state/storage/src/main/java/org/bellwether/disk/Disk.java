@@ -2,6 +2,7 @@ package org.bellwether.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 
 /// One folder of files without subfolders. [FolderDisk] is a real one; the simulation uses one that
@@ -23,6 +24,15 @@ public interface Disk {
     /// Opens an important file and locks it against other processes, until the file or the folder
     /// is closed. If this process opens and closes the file a second time, the lock is lost.
     default DiskFile openExclusively(String name) throws IOException {
+        return open(name);
+    }
+
+    /// Opens an existing file to read what the device has, past the page cache where the file system
+    /// allows that. A [FolderDisk] allows this on any thread.
+    ///
+    /// @throws NoSuchFileException if the file does not exist
+    default ReadableFile openUncached(String name) throws IOException {
+        if (!names().contains(name)) throw new NoSuchFileException(name);
         return open(name);
     }
 
@@ -67,8 +77,8 @@ public interface Disk {
         void write(DiskFile file) throws IOException;
     }
 
-    /// A file of this folder. Positions are absolute; a write after the end extends the file.
-    interface DiskFile extends AutoCloseable {
+    /// A file of this folder. Positions are absolute.
+    interface ReadableFile extends AutoCloseable {
         long size() throws IOException;
 
         /// Reads bytes into the buffer, starting at `at`.
@@ -76,6 +86,12 @@ public interface Disk {
         /// @return the number of bytes, which is less than requested only at the end of the file
         int read(ByteBuffer into, long at) throws IOException;
 
+        @Override
+        void close() throws IOException;
+    }
+
+    /// A file that can be written too. A write after the end extends it.
+    interface DiskFile extends ReadableFile {
         /// Writes the content of all buffers. Whole blocks are the fastest: from one multiple of
         /// [#BLOCK_BYTES] to another.
         ///
@@ -83,9 +99,6 @@ public interface Disk {
         void write(ByteBuffer[] from, long at) throws IOException;
 
         void sync() throws IOException;
-
-        @Override
-        void close() throws IOException;
     }
 
     /// The disk has no free space. The only failure after which a disk can still be trusted.

@@ -82,6 +82,11 @@ public final class FolderDisk implements Disk, AutoCloseable {
         }
     }
 
+    @Override
+    public ReadableFile openUncached(String name) throws IOException {
+        return UncachedFile.open(folder.resolve(name));
+    }
+
     /// An operator may delete the empty file `lock` without noticing any harm, but not this file.
     /// So it is locked as well.
     @Override

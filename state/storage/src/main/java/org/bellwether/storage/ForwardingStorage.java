@@ -184,4 +184,9 @@ public class ForwardingStorage implements Storage {
     public boolean hasRoomForCopy() {
         return real.hasRoomForCopy();
     }
+
+    @Override
+    public List<CorruptFile> verifyFiles(Runnable pause) {
+        return real.verifyFiles(pause);
+    }
 }

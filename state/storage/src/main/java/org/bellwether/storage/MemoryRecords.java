@@ -308,9 +308,22 @@ final class MemoryRecords implements FlatRecords {
 
     /// Returns the places of all current records whose keys have this prefix.
     long[] places(Bytes prefix) {
+        return places(prefix, 0, chunks.count());
+    }
+
+    int chunkCount() {
+        return chunks.count();
+    }
+
+    /// Returns the places of all rows in one chunk.
+    long[] placesIn(int chunk) {
+        return places(Bytes.EMPTY, chunk, chunk + 1);
+    }
+
+    private long[] places(Bytes prefix, int fromChunk, int toChunk) {
         var places = new long[16];
         int count = 0;
-        for (int chunk = 0; chunk < chunks.count(); chunk++) {
+        for (int chunk = fromChunk; chunk < toChunk; chunk++) {
             var bytes = chunks.bytes(chunk);
             int units = bytes.length / UNIT_BYTES;
             for (int unit = 0, taken; unit < units; unit += taken) {

@@ -91,6 +91,15 @@ public final class MemoryStorage implements Storage {
         return damageAtStart;
     }
 
+    @Override
+    public List<CorruptFile> verifyFiles(Runnable pause) {
+        if (file == null || durable == 0 || file.findCorruption(pause) == null) return List.of();
+        var reason = file.findCorruption(pause);
+        return reason == null
+                ? List.of()
+                : List.of(new CorruptFile("file " + TableFile.NAME + ": " + reason, true));
+    }
+
     private void load(TableFile from) {
         int[] count = {0};
         var saved = from.read((key, value) -> {

@@ -14,6 +14,8 @@ final class MemoryView implements View {
     private static final int SORTED_MAX = 4;
     /// So many rows are sorted in about a millisecond.
     private static final int QUICKLY_SORTED_ROWS = 10_000;
+    /// One chunk can refer to hundreds of large values.
+    private static final int PAUSE_AFTER_VALUE_BYTES = 16 << 10;
 
     /// See [MemoryRows.Frozen#releaser].
     final Runnable release;
@@ -100,6 +102,27 @@ final class MemoryView implements View {
             return requireOpen().get(key);
         } finally {
             isRead = wasRead;
+        }
+    }
+
+    /// The checksum needs no order, so this sorts nothing.
+    @Override
+    public TableChecksum sumRows(Runnable pause) {
+        var sum = new TableChecksum.Sum();
+        isRead = true;
+        try {
+            for (int chunk = 0; chunk < requireOpen().records.chunkCount(); chunk++) {
+                var rows = requireOpen().records;
+                for (long place : rows.placesIn(chunk)) {
+                    var row = rows.value((int) place);
+                    sum.add(rows.key((int) place), row);
+                    if (row.value().length() > PAUSE_AFTER_VALUE_BYTES) pause.run();
+                }
+                pause.run();
+            }
+            return sum.checksum();
+        } finally {
+            isRead = false;
         }
     }
 

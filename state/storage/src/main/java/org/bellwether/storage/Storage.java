@@ -1,5 +1,6 @@
 package org.bellwether.storage;
 
+import java.util.List;
 import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,15 @@ public interface Storage extends RowStorage, SnapshotStorage, AutoCloseable {
     ///
     /// @throws StorageException if the note cannot be written
     default void noteDamage(TableDamage damage) {}
+
+    /// Reads the files that the next start would need from the disk, and returns those that were
+    /// corrupt in two reads. This method blocks, and can be called on any thread.
+    ///
+    /// @param pause runs between slices of the work; it may block, or throw to end it
+    /// @throws StorageException if a file cannot be verified, which says nothing about its content
+    default List<CorruptFile> verifyFiles(Runnable pause) {
+        return List.of();
+    }
 
     /// Closes the storage without a flush, and without waiting for views or a flush that still read; the last of them
     /// closes the files. [#metadata] can still be called. Closing twice has no effect.

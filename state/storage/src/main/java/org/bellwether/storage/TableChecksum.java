@@ -41,6 +41,15 @@ public record TableChecksum(long keys, long digest) {
             digest += numberOf(key, value);
         }
 
+        /// Adds a row whose value was read in parts.
+        ///
+        /// @param content has got the key, and then the value
+        /// @param history the row, with any value
+        public void add(Bytes key, CRC32C content, Versioned history) {
+            keys++;
+            digest += numberOf(key, content, history);
+        }
+
         public void remove(Bytes key, Versioned value) {
             keys--;
             digest -= numberOf(key, value);
@@ -63,6 +72,10 @@ public record TableChecksum(long keys, long digest) {
         var crc = new CRC32C();
         crc.update(key.array());
         crc.update(value.value().array());
+        return numberOf(key, crc, value);
+    }
+
+    private static long numberOf(Bytes key, CRC32C crc, Versioned value) {
         long number = mix(crc.getValue() << 32 | key.length());
         number = mix(number ^ value.created().number());
         number = mix(number ^ value.modified().number());

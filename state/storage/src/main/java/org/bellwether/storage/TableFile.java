@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import org.bellwether.api.Bytes;
 import org.bellwether.disk.Disk;
 import org.bellwether.disk.Disk.DiskFile;
+import org.bellwether.disk.FileScanner;
 import org.jspecify.annotations.Nullable;
 
 /// Saves all rows in one file in the [TableFormat]. The new file is synced and then renamed, so there is always a
@@ -60,6 +61,18 @@ final class TableFile {
                     damaged);
         } catch (StorageException strange) {
             throw new StorageException("file " + NAME + ", " + strange.getMessage(), strange);
+        }
+    }
+
+    /// Returns why the saved file is corrupt on the disk, or null. On any thread.
+    @Nullable
+    String findCorruption(Runnable pause) {
+        try {
+            return FileScanner.findCorruption(() -> disk.openUncached(NAME), pause,
+                    TableFormat::verify);
+        } catch (IOException failed) {
+            throw new StorageException("cannot read the stored data: " + failed.getMessage(),
+                    failed);
         }
     }
 

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
+import org.bellwether.disk.FileScanner;
 import org.jspecify.annotations.Nullable;
 
 /// The format of saved tables in memory and of backups; see `docs/formats.md`. It consists of a header and blocks of
@@ -138,6 +139,26 @@ public final class TableFormat {
     /// @throws StorageException as [#read]
     public static Head readHead(Source in) throws IOException {
         return new Reader(in).head();
+    }
+
+    /// Verifies the checksums of a file, without decoding its rows.
+    ///
+    /// @throws IOException if it is corrupt
+    static void verify(FileScanner in) throws IOException {
+        try {
+            readHead(count -> in.read(count).array());
+        } catch (StorageException corrupt) {
+            throw new IOException(corrupt.getMessage(), corrupt);
+        }
+        for (int length = -1; length != 0;) {
+            long at = in.position();
+            var header = in.read(BLOCK_HEADER_BYTES);
+            length = header.getInt();
+            // A zeroed header looks like the end.
+            if (length < 0 || in.checksum(new CRC32C(), length) != header.getInt()
+                    || length == 0 && in.position() < in.size())
+                throw new IOException("offset " + at + ": a block fails its checksum");
+        }
     }
 
     private static final class Reader {

@@ -66,6 +66,23 @@ public interface View extends AppliedState, AutoCloseable {
         return digest.value();
     }
 
+    /// Computes the checksum of all rows, which should equal that in the [#metadata].
+    ///
+    /// @param pause runs between slices of the work; it may block, or throw to end it
+    default TableChecksum sumRows(Runnable pause) {
+        var sum = new TableChecksum.Sum();
+        for (var from = Bytes.EMPTY; from != null; pause.run()) {
+            int[] rows = {0};
+            from = scan(from, (key, value) -> sum.visit(key, value) && ++rows[0] < 256);
+        }
+        return sum.checksum();
+    }
+
+    /// Whether the values that were replaced since stay in the heap, and not on the disk.
+    default boolean holdsHeap() {
+        return true;
+    }
+
     @Override
     void close();
 

@@ -46,6 +46,11 @@ public final class Checkpointer {
     private long heldAfter = Long.MAX_VALUE;
     /// Like `compactedThrough`, for the compaction that limits the held entries.
     private long compactedWhenHeld;
+    /// See [#discardLogThrough].
+    private long discardThrough;
+    /// Counts the calls of [#rewriteTables], and those that a flush has served.
+    private long rewritesWanted;
+    private long rewritesDone;
     /// One sample per second, for as long as entries are kept because of their age.
     private final Deque<Sample> samples = new ArrayDeque<>();
     /// Index of the last applied entry that is older than that.
@@ -87,6 +92,22 @@ public final class Checkpointer {
         heldAfter = index;
     }
 
+    /// Flushes the tables soon, even if they have not changed, because a file of theirs is corrupt.
+    public void rewriteTables() {
+        rewritesWanted++;
+    }
+
+    /// Compacts the log through this index as soon as the tables have it, because a segment is corrupt.
+    /// No replica or backup can hold these entries, as reading them would stop the node.
+    public void discardLogThrough(long index) {
+        discardThrough = Math.max(discardThrough, index);
+    }
+
+    /// Whether the work of [#rewriteTables] or [#discardLogThrough] is still to be done.
+    public boolean isReplacingFiles() {
+        return rewritesDone < rewritesWanted || discardThrough > 0;
+    }
+
     public boolean isCompactingLog() {
         return compacting;
     }
@@ -114,7 +135,11 @@ public final class Checkpointer {
     }
 
     private boolean isFlushDue(long nowNanos) {
-        if (stopping || storage.durableIndex() >= storage.appliedIndex()) return false;
+        if (stopping) return false;
+        if (rewritesDone < rewritesWanted) return true;
+        if (storage.durableIndex() >= storage.appliedIndex()) return false;
+        if (storage.durableIndex() < discardThrough && discardThrough <= storage.appliedIndex())
+            return true;
         boolean forSpace = logWriter.isFull() && nowNanos - flushNanos >= RETRY_NANOS;
         return forSpace || bytesApplied - bytesAtFlush >= flushBytes()
                 || wasQuiet(nowNanos);
@@ -139,8 +164,10 @@ public final class Checkpointer {
         flushing = true;
         long bytes = bytesApplied - (wasQuiet(nowNanos) ? staggerBytes : 0);
         flushNanos = nowNanos;
+        long rewrites = rewritesWanted;
         flusher.flush(() -> {
             flushing = false;
+            rewritesDone = rewrites;
             bytesAtFlush = bytes;
         }, failed -> {
             flushing = false;
@@ -165,6 +192,12 @@ public final class Checkpointer {
     private void compactLog(Raft raft) {
         long applied = Math.min(storage.appliedIndex(), raft.appliedAndSyncedIndex());
         long through = Math.min(storage.durableIndex(), applied);
+        if (discardThrough > 0 && through >= discardThrough) {
+            compact(discardThrough, 0, asked -> {
+                if (asked == discardThrough) discardThrough = 0;
+            });
+            return;
+        }
         boolean nearlyFull = isNearlyFull();
         if (!nearlyFull) through = Math.min(through, olderThanKeepTime);
         // A small hold lets the data move to a larger disk while clients write.

@@ -31,6 +31,7 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.eviction.Eviction;
 import org.bellwether.node.integrity.PeerIntegrity;
+import org.bellwether.node.integrity.ScrubTarget;
 import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.requests.PendingRead;
@@ -83,6 +84,7 @@ public final class StateMaintenance {
     private final TableFlusher flusher;
     private final TableRepair repair;
     private final PeerIntegrity integrity;
+    private final ScrubTarget scrubTarget;
     private final Divergence divergence;
     private final Consumer<SnapshotHead> installed;
 
@@ -129,6 +131,8 @@ public final class StateMaintenance {
         this.checkpointer = new Checkpointer(storage, logWriter, flusher, context, source,
                 settings.maintenance(), loop.nanoTime());
         checkpointer.staggerBy(settings.self());
+        this.scrubTarget = new ScrubTarget(self, state.storage(), logWriter, checkpointer, repair,
+                context, events);
         this.committedLog = new CommittedLog(storage, logWriter, unsynced, context, checkpointer);
     }
 
@@ -190,6 +194,7 @@ public final class StateMaintenance {
             comparisons.applied();
             source.tablesReplaced();
             backups.tablesReplaced();
+            scrubTarget.tablesReplaced();
             divergence.installed();
             var raft = context.raft();
             if (raft != null) repair.installed(raft);
@@ -224,6 +229,10 @@ public final class StateMaintenance {
 
     public PeerIntegrity integrity() {
         return integrity;
+    }
+
+    public ScrubTarget scrubTarget() {
+        return scrubTarget;
     }
 
     public Divergence divergence() {

@@ -4,11 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.TableChecksum;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -78,22 +81,49 @@ final class LargeRows {
     /// Decodes the row of a key, and reads its parts if it has any.
     static Versioned read(RocksDB db, ReadOptions reading, Supplier<Bytes> key, byte[] row) {
         if (!isHead(row)) return Rows.value(row);
-        var prefix = Rows.partsOf(key.get());
-        var value = new byte[ByteBuffer.wrap(row).getInt(1)];
+        var value = ByteBuffer.allocate(lengthOf(row));
+        readParts(db, reading, key.get(), row, value::put);
+        return withValue(historyOf(row), Bytes.wrap(value.array()));
+    }
+
+    /// Adds a row to a checksum, without the memory for its value.
+    ///
+    /// @return the row with an empty value
+    static Versioned addTo(TableChecksum.Sum sum, RocksDB db, ReadOptions reading, Bytes key,
+            byte[] head) {
+        var content = new CRC32C();
+        content.update(key.array());
+        readParts(db, reading, key, head, content::update);
+        var history = historyOf(head);
+        sum.add(key, content, history);
+        return history;
+    }
+
+    private static int lengthOf(byte[] head) {
+        return ByteBuffer.wrap(head).getInt(1);
+    }
+
+    private static Versioned historyOf(byte[] head) {
+        return Rows.value(head, 1 + Integer.BYTES, head.length);
+    }
+
+    private static void readParts(RocksDB db, ReadOptions reading, Bytes key, byte[] head,
+            Consumer<ByteBuffer> parts) {
+        var prefix = Rows.partsOf(key);
+        int bytes = lengthOf(head);
         // RocksDB would copy the whole array for each part.
         var buffer = new byte[PART_BYTES];
         try {
-            for (int at = 0; at < value.length; at += PART_BYTES) {
+            for (int at = 0; at < bytes; at += PART_BYTES) {
                 var part = partKey(prefix, at / PART_BYTES);
-                int length = Math.min(PART_BYTES, value.length - at);
+                int length = Math.min(PART_BYTES, bytes - at);
                 if (db.get(reading, part, buffer) != length)
                     throw new StorageDamagedException("a part of a large value is missing");
-                System.arraycopy(buffer, 0, value, at, length);
+                parts.accept(ByteBuffer.wrap(buffer, 0, length));
             }
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read the stored data", failed);
         }
-        return withValue(Rows.value(row, 1 + Integer.BYTES, row.length), Bytes.wrap(value));
     }
 
     private static byte[] partKey(Bytes prefix, int number) {

@@ -11,6 +11,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.CorruptFile;
 import org.bellwether.storage.Restore;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageCongestedException;
@@ -312,6 +313,17 @@ public final class RocksStorage implements Storage {
         DamageNote.write(currentState(), damage);
     }
 
+    @Override
+    public List<CorruptFile> verifyFiles(Runnable pause) {
+        var verified = database;
+        verified.references.acquire("the storage");
+        try {
+            return new FileVerifier(folder, verified, config, pause).run();
+        } finally {
+            verified.references.release();
+        }
+    }
+
     private Path currentState() {
         return folder.state(database.number());
     }
@@ -422,7 +434,7 @@ public final class RocksStorage implements Storage {
             long applied = flushed.writtenMetadata().appliedIndex();
             boolean activate = folder.active() != flushed.number();
             if (activate || durable != applied) flushed.flush();
-            if (activate) folder.activate(flushed.number());
+            if (activate || folder.isActiveCorrupt()) folder.activate(flushed.number());
             durable = applied;
             folder.reserve();
         } finally {

@@ -2,6 +2,7 @@ package org.bellwether.storage.rocksdb;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
@@ -9,6 +10,7 @@ import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.StorageException;
+import org.bellwether.storage.TableChecksum;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -66,6 +68,53 @@ final class RocksView implements View {
     /// The bound keeps RocksDB from passing over the deleted rows behind the prefix.
     @Override
     public @Nullable Bytes scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
+        return scanPrefix(prefix, from, this::values, visitor);
+    }
+
+    @Override
+    public TableChecksum sumRows(Runnable pause) {
+        var slices = new SumSlices();
+        for (var from = Bytes.EMPTY; from != null; pause.run())
+            from = scanPrefix(Bytes.EMPTY, from, slices::values, slices);
+        return slices.sum.checksum();
+    }
+
+    /// Ends each scan soon, because an open iterator keeps memtables and files.
+    private final class SumSlices implements Visitor {
+        private static final int SLICE_BYTES = 256 << 10;
+
+        final TableChecksum.Sum sum = new TableChecksum.Sum();
+        private long bytes;
+        /// Whether the next row to visit is a large one, which is in the sum already.
+        private boolean isAdded;
+
+        Function<byte[], Versioned> values(RocksIterator rows, ReadOptions reading) {
+            return row -> {
+                if (!LargeRows.isHead(row)) return Rows.value(row);
+                isAdded = true;
+                return LargeRows.addTo(sum, database.db(), reading, Rows.key(rows.key()), row);
+            };
+        }
+
+        @Override
+        public boolean visit(Bytes key, Versioned value) {
+            if (!isAdded) sum.add(key, value);
+            bytes += key.length() + value.value().length();
+            if (!isAdded && bytes < SLICE_BYTES) return true;
+            isAdded = false;
+            bytes = 0;
+            return false;
+        }
+    }
+
+    @Override
+    public boolean holdsHeap() {
+        return false;
+    }
+
+    private @Nullable Bytes scanPrefix(Bytes prefix, Bytes from,
+            BiFunction<RocksIterator, ReadOptions, Function<byte[], Versioned>> values,
+            Visitor visitor) {
         references.acquire("the view");
         var state = current;
         var to = KeyRange.withPrefix(prefix).to();
@@ -76,7 +125,7 @@ final class RocksView implements View {
                 var rows = database.db().newIterator(reading)) {
             rows.seek(Rows.key(from));
             var seen = Database.merged(state.backlog, generation -> generation.rowsFrom(from),
-                    new Cursor<Bytes, Versioned>(rows, Rows::key, values(rows, reading)));
+                    new Cursor<Bytes, Versioned>(rows, Rows::key, values.apply(rows, reading)));
             while (seen.next() && seen.key().startsWith(prefix)) {
                 if (closed.get()) throw new IllegalStateException("the view is closed");
                 if (!visitor.visit(seen.key(), seen.value())) return View.after(seen.key());

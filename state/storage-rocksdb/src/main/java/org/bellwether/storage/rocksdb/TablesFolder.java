@@ -16,6 +16,7 @@ import org.bellwether.disk.FolderDisk;
 import org.bellwether.disk.Folders;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
+import org.jspecify.annotations.Nullable;
 
 /// The folder of the tables. It contains databases `state-N`, and a file `active` with the number of the current one.
 /// Other databases were being restored, or had been replaced, when the process ended; they are deleted at the next
@@ -40,6 +41,7 @@ final class TablesFolder implements AutoCloseable {
     private final Path folder;
     private final FolderDisk disk;
     private volatile long active;
+    private volatile boolean isActiveCorrupt;
     private long newest;
 
     /// Locks the folder.
@@ -165,6 +167,19 @@ final class TablesFolder implements AutoCloseable {
             throw RocksFailures.translate("cannot write " + folder.resolve(ACTIVE), failed);
         }
         active = number;
+        isActiveCorrupt = false;
+    }
+
+    /// Returns why the file `active` is corrupt on the disk, or null. On any thread.
+    synchronized @Nullable String verifyActive() throws IOException {
+        var reason = FileVerifier.compare(folder.resolve(ACTIVE), content(active));
+        isActiveCorrupt = reason != null;
+        return reason;
+    }
+
+    /// Whether [#verifyActive] has found corruption, which [#activate] repairs.
+    boolean isActiveCorrupt() {
+        return isActiveCorrupt;
     }
 
     /// Reserves the space that the next start needs, so that a node can also start, and serve reads, on a full disk.
