@@ -240,3 +240,27 @@ groups:
         annotations:
           summary: "{{ $labels.job }} reported {{ $labels.kind }}"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherdataproblem
+
+      - alert: BellwetherDataCorrupt
+        expr: bellwether_data_corrupt > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "the node at {{ $labels.instance }} has corrupt data that is not repaired"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherdatacorrupt
+
+      - alert: BellwetherDataRepaired
+        expr: time() - (bellwether_last_repair_timestamp_seconds > 0) < 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "the node at {{ $labels.instance }} has repaired corrupt data; check its disk"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherdatarepaired
+
+      # A node that was down for weeks needs time for its pass.
+      - alert: BellwetherScrubOverdue
+        expr: bellwether_scrub_overdue > 0
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "the node at {{ $labels.instance }} has not completed a scrub in time"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherscruboverdue

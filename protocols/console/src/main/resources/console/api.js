@@ -5,9 +5,14 @@
 import {encode} from './bytes.js';
 
 /**
+ * @typedef {{data: string, corrupt_file: boolean, scrubbed_at: ?number, scrub_overdue: boolean, repairs: number, repaired_at: ?number}}
+ */
+export let Integrity;
+
+/**
  * @typedef {{id: string, name: string, role: string, voter: boolean, up: boolean, addresses: !Object<string, string>,
  *     lag: number, lag_ms: ?number, heard_ms: ?number, troubles: !Array<string>,
- *     zone: ?string, preferred_leader: boolean, standby: boolean,
+ *     zone: ?string, preferred_leader: boolean, standby: boolean, integrity: (!Integrity|null|undefined),
  *     catch_up: ({percent: number, bytes_per_second: number, left_ms: ?number}|null|undefined)}}
  */
 export let Member;

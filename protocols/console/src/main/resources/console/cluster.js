@@ -1,10 +1,10 @@
 /** @fileoverview The page of the nodes, their events, backups and imports. */
-import {call, Cluster, Member, patienceMillis, Session} from './api.js';
+import {call, Cluster, Integrity, Member, patienceMillis, Session} from './api.js';
 import {fromText} from './bytes.js';
 import {DevButtons, DevLoad, useDevNodes} from './dev.js';
 import {ask} from './dialog.js';
 import {clock, count, counted, duration, size} from './format.js';
-import {toneOf, TROUBLES} from './health.js';
+import {corruptionOf, toneOf, TROUBLES} from './health.js';
 import {Picture, roleOf} from './picture.js';
 import {Queues} from './queues.js';
 import {html, Problem, useEffect, useLoaded, useState} from './view.js';
@@ -43,6 +43,12 @@ function invite(cluster, isDev) {
     }});
 }
 
+/** @param {!Integrity} integrity @return {string} the last scrub, and the repairs */
+function scrubText({scrubbed_at, scrub_overdue, repairs, repaired_at}) {
+  return [scrubbed_at === null ? 'no scrub yet' : `last scrub ${clock(scrubbed_at)}`, scrub_overdue && 'scrub overdue',
+    repairs > 0 && counted(repairs, 'repair'), repaired_at !== null && `last repair ${clock(repaired_at)}`].filter(Boolean).join(' · ');
+}
+
 /** @param {{member: !Member, isAdmin: boolean, children: *}} props @return {*} */
 function Node({member, isAdmin, children}) {
   const version = useLoaded(async () => !member.up ? '' :
@@ -56,6 +62,7 @@ function Node({member, isAdmin, children}) {
         <span class="row"><strong>${member.name}</strong><span class="tag ${toneOf(member)}">${roleOf(member)}</span>
           ${member.zone && html`<span class="tag">zone ${member.zone}</span>`}
           ${member.preferred_leader && html`<span class="tag">preferred leader</span>`}
+          ${corruptionOf(member) && html`<span class="tag bad">${corruptionOf(member)}</span>`}
           ${member.troubles.map(trouble => html`<span class="tag warn">${TROUBLES[trouble]?.[0] ?? trouble}</span>`)}</span>
         <span class="row">
           ${children}
@@ -65,6 +72,7 @@ function Node({member, isAdmin, children}) {
         </span>
       </div>
       <span class="quiet">${[state, member.addresses['http'], version.value && 'version ' + version.value].filter(Boolean).join(' · ')}</span>
+      ${member.integrity && html`<span class="quiet">${scrubText(member.integrity)}</span>`}
       ${progress && html`<label>Catching up at ${size(progress.bytes_per_second)}/s${progress.left_ms === null ? '' : `, ${duration(progress.left_ms)} left`}
         <progress max="100" value=${progress.percent} /></label>`}
     </li>`;

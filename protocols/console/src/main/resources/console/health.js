@@ -11,9 +11,16 @@ export const TROUBLES = {
   'slow_processor': ['short of CPU or memory', 'If its GC pauses are long, raise its memory limit. Otherwise, give it more CPU.'],
 };
 
+/** @param {!Member} member @return {string} empty unless it has corruption that is not repaired yet */
+export function corruptionOf({integrity}) {
+  if (!integrity) return '';
+  if (integrity.data === 'repairing') return 'repairing its data';
+  return integrity.data !== 'intact' ? 'corrupt data' : integrity.corrupt_file ? 'corrupt file' : '';
+}
+
 /** @param {!Member} member @return {string} the class of its colour */
 export function toneOf(member) {
-  return !member.up ? 'bad' : member.troubles.length > 0 || member.catch_up ? 'warn' : 'good';
+  return !member.up || corruptionOf(member) ? 'bad' : member.troubles.length > 0 || member.catch_up ? 'warn' : 'good';
 }
 
 /** @param {!Array<!Member>} members @return {string} */
@@ -25,6 +32,7 @@ function areDown(members) {
 function judge(cluster) {
   const down = cluster.members.filter(member => !member.up);
   const troubled = cluster.members.find(member => member.up && member.troubles.length > 0);
+  const corrupt = cluster.members.find(member => member.up && corruptionOf(member) !== '');
   const behind = cluster.members.find(member => member.up && member.catch_up);
   const more = down.some(member => member.voter) ? 'more ' : '';
   const margin = cluster.failures_tolerated > 0 ? `${counted(cluster.failures_tolerated, more + 'node')} can fail without an outage.`
@@ -32,6 +40,10 @@ function judge(cluster) {
   if (!cluster.leader) {
     return ['bad', 'There is no leader, so nothing can be written.', 'An election takes a second or two. If this lasts, start the nodes ' +
       'that are down, or check the network. If the quorum is permanently lost, see “bell recover”.'];
+  }
+  if (corrupt) {
+    return ['bad', `${corrupt.name} has found corruption.`,
+      'It repairs itself if it can. If this lasts, take a backup before you restart it. Check its disk and memory.'];
   }
   if (down.length > 0)
     return ['warn', areDown(down) + '.', `${margin} Start ${down.length === 1 ? 'it' : 'them'} again, or join a new node and remove the old one.`];

@@ -38,7 +38,7 @@ record OptionGroup(String heading, List<OptionSpec> options) {
                 topic(serve, "Unattended start",
                         "nodes bootstrap cluster-file restore-from restore-at restore-cluster restore-key-file"),
                 topic(serve, "Network", "listen peer advertise-peer"),
-                topic(serve, "Memory and storage", "memory-limit storage"),
+                topic(serve, "Memory and storage", "memory-limit storage scrub-every"),
                 topic(serve, "TLS and authentication",
                         "ca-key-file admin-password-file tls-cert tls-key resp-plain open-metrics insecure"),
                 topic(serve, "Redis clients",

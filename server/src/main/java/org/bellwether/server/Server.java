@@ -74,6 +74,7 @@ import org.bellwether.server.folder.RecoveryAdvice;
 import org.bellwether.server.folder.Tables;
 import org.bellwether.server.folder.WrongTablesFolder;
 import org.bellwether.server.metrics.Metrics;
+import org.bellwether.server.scrub.Scrub;
 import org.bellwether.server.transport.NettyTransport;
 import org.bellwether.server.transport.PeerSettings;
 import org.bellwether.storage.rocksdb.RocksStorage;
@@ -112,6 +113,7 @@ public final class Server implements AutoCloseable {
     private final Metrics metrics;
     private final BackupService backups;
     private final SelfChecks selfChecks;
+    private final Scrub scrub;
     private final ClusterFileWatch clusterFile;
     private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
     private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -151,6 +153,8 @@ public final class Server implements AutoCloseable {
                 .isKnownIn(folder.storage().metadata().version()));
         this.backups = new BackupService(store, store.committedLog(), loop);
         this.selfChecks = selfChecksOf(store, tls);
+        this.scrub = new Scrub(node.scrubTarget(), folder, loop, config.maintenance().scrubEvery());
+        node.integrity().reportScrub(scrub::status);
         UncountedHeap.countIn(node.memory());
         backups.drawOn(node.memory());
         backups.avoidNodesIf(node.integrity()::hasDamagedTables);
@@ -215,6 +219,7 @@ public final class Server implements AutoCloseable {
         metrics.countRedisCommands(respBackend.node().statistics());
         metrics.reportSelfChecks(selfChecks::isFailing);
         http.reportFailedChecks(selfChecks::failures);
+        http.reportIntegrity(node.integrity()::of);
         http.allowBrowsers(config.endpoints().browsers());
         http.reportMemory(config.memory().shares());
     }
@@ -348,6 +353,7 @@ public final class Server implements AutoCloseable {
             node.onEvent(this::logEvent);
             metrics.start(loops::longestTurnNanos);
             node.onEvent(securityTasks::onEvent);
+            node.onEvent(scrub::onEvent);
             securityTasks.start(loop, config.security().certificate() != null);
             node.onLeaving(this::prepareToLeave, () -> frontEnds.forEach(FrontEnd::onStaying));
         });
@@ -371,6 +377,7 @@ public final class Server implements AutoCloseable {
         loop.execute(respBackend::start);
         loop.execute(() -> backups.start(store));
         selfChecks.start(loop);
+        loop.execute(scrub::start);
         writeTablesOwner(folder);
         securityTasks.writeAccess();
         warnAboutUnderscores(config);
@@ -562,6 +569,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void shutDown() {
+        scrub.close();
         backups.close();
         var ended = new CompletableFuture<Void>();
         var lastWrites = new AtomicReference<@Nullable FinalUpload>();

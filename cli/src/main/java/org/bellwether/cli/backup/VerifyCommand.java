@@ -28,11 +28,13 @@ import picocli.CommandLine.Option;
 
 @Command(name = "verify", description = {
         "Verifies that all nodes have the same data.",
-        "Compares key ranges at the same log index, while the cluster stays online. Prints the ranges and nodes that differ, and then exits with 1. Exits with 4 if a node could not be compared."})
+        "Compares key ranges at the same log index, while the cluster stays online. Prints the ranges and nodes that differ, and then exits with 1, as it does if a node has corrupt data. Exits with 4 if a node could not be compared for another reason."})
 public final class VerifyCommand implements Runnable {
     /// The last two attempts accept a part of the nodes: one expects writes, and the other does not.
     private static final int ATTEMPTS = 7;
     private static final String VERIFY = "/v1/verify";
+    /// Part of the reason that a node gives if it has met corruption, or has no usable data.
+    private static final String CORRUPT = "data is corrupt";
 
     @Option(names = "--range-keys", paramLabel = "N",
             description = "Number of keys in a range (default: ${DEFAULT-VALUE}).")
@@ -78,10 +80,8 @@ public final class VerifyCommand implements Runnable {
                     : compared.size() + " nodes have the same data")
                     + ": %d keys at revision %d, entry %d".formatted(first.keys(), first.revision(),
                             first.index()));
-            if (!leftOut.isEmpty()) {
-                throw new Failure(Exit.UNAVAILABLE, "not compared: "
-                        + String.join(", ", leftOut.keySet()));
-            }
+            if (!leftOut.isEmpty())
+                throw notCompared(leftOut, "not compared: " + String.join(", ", leftOut.keySet()));
         } finally {
             for (var each : opened)
                 end(each);
@@ -127,7 +127,19 @@ public final class VerifyCommand implements Runnable {
             opened.values().forEach(VerifyCommand::end);
         }
         failures.putAll(unreachable);
-        throw new Failure(Exit.UNAVAILABLE, "nothing can be compared: " + failures);
+        throw notCompared(failures, "nothing can be compared: " + failures);
+    }
+
+    /// Corruption is a finding, while a node that is down leaves the question open.
+    ///
+    /// @param reasons for each node that was left out
+    private static Failure notCompared(Map<String, String> reasons, String text) {
+        var corrupt = reasons.entrySet().stream().filter(node -> node.getValue().contains(CORRUPT))
+                .map(Map.Entry::getKey).toList();
+        return corrupt.isEmpty()
+                ? new Failure(Exit.UNAVAILABLE, text)
+                : new Failure(Exit.NO, "the data of " + String.join(", ", corrupt)
+                        + " is corrupt, and `bell status` shows its repair; " + text);
     }
 
     private static List<Row> reachable(List<Row> listed, Function<Address, NodeClient> clients,
@@ -233,7 +245,7 @@ public final class VerifyCommand implements Runnable {
             }
         }
         if (found.isEmpty())
-            throw new Failure(Exit.UNAVAILABLE, "nothing can be compared: " + leftOut);
+            throw notCompared(leftOut, "nothing can be compared: " + leftOut);
         return found;
     }
 

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import org.bellwether.api.Address;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
+import org.bellwether.cli.client.MemberIntegrity;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
@@ -57,6 +58,7 @@ public final class StatusCommand implements Runnable {
                 + (status.votersTarget() < 0 ? "" : ", voters wanted: " + status.votersTarget())
                 + (status.leaseReads() ? ", lease reads on" : "")
                 + ", as " + answer.node() + " knows it");
+        var integrity = MemberIntegrity.allOf(NodeJson.object(answer));
         boolean hasZones = status.members().stream().anyMatch(row -> !row.zone().isEmpty());
         var table = new TextTable().row("NODE", "ROLE", "VOTER", "HTTP", "PEER", "APPLIED", "LAG",
                 "BYTES", "BEHIND", "HEARD", "TROUBLE", "ID", hasZones ? "ZONE" : "");
@@ -68,7 +70,7 @@ public final class StatusCommand implements Runnable {
                     count(isKnown ? row.lag() : -1), count(row.lagBytes()),
                     row.lagMillis() < 0 ? "?" : time(row.lagMillis()),
                     row.heardMillis() < 0 ? "never" : time(row.heardMillis()) + " ago",
-                    row.troubles().isEmpty() ? "-" : String.join(",", row.troubles()), row.id(),
+                    troubles(row, integrity), row.id(),
                     hasZones && row.zone().isEmpty() ? "-" : row.zone());
         }
         System.out.print(table);
@@ -86,6 +88,7 @@ public final class StatusCommand implements Runnable {
                             ? "; one is in progress"
                             : ""));
         }
+        scrubLines(integrity, System.currentTimeMillis()).forEach(System.out::println);
         if (status.memory() != null)
             System.out.println("memory of " + answer.node() + ": " + status.memory());
         if (status.writeLimit() != null)
@@ -101,6 +104,39 @@ public final class StatusCommand implements Runnable {
         }
         for (var warning : status.warnings())
             System.out.println("warning: " + Printable.line(warning));
+    }
+
+    private static String troubles(Row row, List<MemberIntegrity> integrity) {
+        var troubles = new ArrayList<>(row.troubles());
+        if (integrity.stream().anyMatch(each -> each.name().equals(row.name())
+                && (each.hasCorruptData() || each.hasCorruptFile())))
+            troubles.add("corrupt");
+        return troubles.isEmpty() ? "-" : String.join(",", troubles);
+    }
+
+    /// Says when each node has completed its last scrub, and which nodes were repaired.
+    private static List<String> scrubLines(List<MemberIntegrity> nodes, long nowMillis) {
+        if (nodes.isEmpty()) return List.of();
+        var passes = new ArrayList<String>();
+        var lines = new ArrayList<String>();
+        for (var node : nodes) {
+            passes.add(node.name() + " "
+                    + (node.scrubbedMillis() < 0
+                            ? "none yet"
+                            : ago(node.scrubbedMillis(), nowMillis)));
+            if (node.repairs() <= 0) continue;
+            lines.add("repairs of " + node.name() + ": " + node.repairs()
+                    + (node.repairedMillis() < 0
+                            ? ""
+                            : ", the last " + ago(node.repairedMillis(), nowMillis))
+                    + "; check its disk and memory");
+        }
+        lines.addFirst("last scrub: " + String.join(", ", passes));
+        return lines;
+    }
+
+    private static String ago(long millis, long nowMillis) {
+        return time(Math.max(0, nowMillis - millis)) + " ago";
     }
 
     private static void printNames(String title, ClusterStatus status, Predicate<Row> which) {

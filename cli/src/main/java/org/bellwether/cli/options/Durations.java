@@ -6,9 +6,9 @@ import org.bellwether.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Parses durations: `250ms`, `5s`, `2m`, `1h`, also as in `5 S` or `2 min`. A number alone is in seconds.
+/// Parses durations: `250ms`, `5s`, `2m`, `1h`, `7d`, also as in `5 S` or `2 min`. A number alone is in seconds.
 public final class Durations implements ITypeConverter<Duration> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\h*(ms|s|sec|m|min|h|)");
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\h*(ms|s|sec|m|min|h|d|)");
 
     @Override
     public Duration convert(String text) {
@@ -21,6 +21,7 @@ public final class Durations implements ITypeConverter<Duration> {
             case "ms" -> Duration.ofMillis(number);
             case "m", "min" -> Duration.ofMinutes(number);
             case "h" -> Duration.ofHours(number);
+            case "d" -> Duration.ofDays(number);
             default -> Duration.ofSeconds(number);
         };
     }

@@ -99,6 +99,10 @@ final class ServeOptions {
             description = "Time limit for Lua scripts while this node is the leader. A script that exceeds it is rolled back (default: 5s).")
     private Duration scriptTime = Limits.PROGRAM_TIME;
 
+    @Option(names = "--scrub-every", paramLabel = "TIME", converter = Durations.class,
+            description = "How often the node reads all of its files and data to find corruption (default: 7d; 0: never).")
+    private Duration scrubEvery = Duration.ofDays(7);
+
     @Option(names = "--http", paramLabel = "HOST:PORT",
             converter = Addresses.class,
             description = "Listening address for HTTP clients (default for a new node: 127.0.0.1:7401).")
@@ -310,6 +314,7 @@ final class ServeOptions {
                             : MemoryLimit.of(memoryLimit, storage))
                     .withSnapshotRate(snapshotRate)
                     .withScriptTime(scriptTime)
+                    .withScrubEvery(scrubEvery)
                     .withLogKeep(logKeep, logKeepTime);
             config = list == null
                     ? advertise.of(config)

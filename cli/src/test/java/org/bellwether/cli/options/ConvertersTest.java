@@ -62,7 +62,8 @@ class ConvertersTest {
         assertEquals(Duration.ofSeconds(5), new WaitLimit().convert("5"));
         for (var text : new String[]{"1h", "60 min", "3600 S", "\"60m\""})
             assertEquals(Duration.ofHours(1), new Durations().convert(text));
-        for (var text : new String[]{"", "5d", "1.5", "-1", "s"})
+        assertEquals(Duration.ofDays(7), new Durations().convert("7d"));
+        for (var text : new String[]{"", "5w", "1.5", "-1", "s"})
             assertThrows(TypeConversionException.class, () -> new Durations().convert(text));
     }
 

@@ -25,13 +25,16 @@ import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
 import org.bellwether.checks.CheckFailure;
+import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.WriteQueue;
@@ -220,6 +223,11 @@ public final class HttpServer implements FrontEnd {
     /// @param failures of all nodes; called on the loop
     public void reportFailedChecks(Supplier<List<CheckFailure>> failures) {
         clusterRoutes.reportFailedChecks(failures);
+    }
+
+    /// @param ofNode returns null if a node has told nothing; called on the loop
+    public void reportIntegrity(Function<NodeId, @Nullable NodeIntegrity> ofNode) {
+        clusterRoutes.reportIntegrity(ofNode);
     }
 
     /// @param warnings of this node, beside those of the cluster; called on the loop

@@ -239,6 +239,12 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
         return with(storage, cluster, maintenance.withScriptTime(time));
     }
 
+    /// @param interval between two passes of the scrub; zero turns it off
+    /// @throws IllegalArgumentException if it is negative, or more than ten years
+    public ServerConfig withScrubEvery(Duration interval) {
+        return with(storage, cluster, maintenance.withScrubEvery(interval));
+    }
+
     /// Sets how much of the log is kept for replicas that are slightly behind.
     ///
     /// @throws IllegalArgumentException if either is negative

@@ -22,6 +22,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.archive.backups.BackupNote;
+import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.checks.SelfCheck;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.DurationHistogram;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads the figures of a node on its event loop.
 final class NodeSampler {
     private static final double NANOS = 1e9;
+    private static final double MILLIS = 1e3;
 
     private final Node node;
     private final String version;
@@ -102,6 +104,25 @@ final class NodeSampler {
                 "Times that a large request has waited for memory.", account.waits());
         samples.counter("bellwether_memory_rejections_total",
                 "Requests that were rejected for lack of memory.", account.rejections());
+    }
+
+    private static void sampleIntegrity(Samples samples, NodeIntegrity integrity) {
+        var scrub = integrity.scrub();
+        samples.gauge("bellwether_data_corrupt",
+                "Whether this node has corrupt data or a corrupt file that is not repaired yet.",
+                integrity.isCorrupt());
+        samples.counter("bellwether_repairs_total",
+                "Repairs of this node's data or files, also before its last restart.",
+                scrub.repairs());
+        samples.gauge("bellwether_last_repair_timestamp_seconds",
+                "Unix time of the last repair of this node's data or files; 0 if never.",
+                scrub.repairMillis() / MILLIS);
+        samples.gauge("bellwether_scrub_last_pass_timestamp_seconds",
+                "Unix time at which this node last completed a scrub; 0 if never.",
+                scrub.passMillis() / MILLIS);
+        samples.gauge("bellwether_scrub_overdue",
+                "Whether this node's scrub is late by its interval, and by at least a day.",
+                scrub.isOverdue());
     }
 
     private static void sampleRedelivery(Samples samples, PopTracker.Figures figures) {
@@ -185,6 +206,7 @@ final class NodeSampler {
         // The others only know what the leader has told them.
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
+        sampleIntegrity(samples, node.integrity().own());
         sampleMemory(samples, node.memory());
         sampleRedelivery(samples, node.redelivery().figures());
         JobQueueSampler.sample(samples, node.queues().latest(), mayRead);

@@ -32,7 +32,7 @@ public record NodeIntegrity(TableState tables, ScrubStatus scrub) {
         if (scrub.hasCorruptFile())
             warnings.add(
                     "one of its files is corrupt, so it may not restart; its log names the file");
-        if (scrub.isOverdue()) warnings.add("its scrub is overdue; its log says why");
+        if (scrub.isOverdue()) warnings.add("its scrub is overdue");
         return warnings;
     }
 }

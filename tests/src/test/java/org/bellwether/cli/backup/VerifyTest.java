@@ -1,13 +1,16 @@
 package org.bellwether.cli.backup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +22,7 @@ import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.LocalServers;
 import org.bellwether.server.TamperedFolder;
 import org.bellwether.server.config.StartException;
 import org.bellwether.testing.Await;
@@ -135,6 +139,27 @@ class VerifyTest {
             var failed = assertThrows(Failure.class, () -> new VerifyCommand()
                     .compare(new ArrayList<>(List.of(only)), new TreeMap<>()));
             assertEquals(Exit.UNAVAILABLE, failed.exitCode());
+        }
+    }
+
+    @Test
+    void nodeWithABadBlockIsCalledCorrupt(@TempDir Path dir) throws Exception {
+        try (var nodes = new LocalServers(dir)) {
+            var node = nodes.http(1).toString();
+            try (var _ = LocalServers.startSingle(nodes.config(1))) {
+                Typed.run(Exit.OK, "put", "key", "r".repeat(50_000), "--node", node);
+            }
+            try (var files = Files.walk(dir)) {
+                var table = files.filter(file -> file.toString().endsWith(".sst"))
+                        .max(Comparator.comparingLong(file -> file.toFile().length()))
+                        .orElseThrow();
+                Files.writeString(table,
+                        Files.readString(table, ISO_8859_1).replace("rrrr", "ssss"), ISO_8859_1);
+            }
+            try (var _ = LocalServers.startSingle(nodes.config(1))) {
+                var said = Typed.run(Exit.NO, "verify", "--node", node);
+                assertTrue(said.contains("the data of n1 is corrupt"), said);
+            }
         }
     }
 

@@ -386,7 +386,8 @@ class ArchitectureTest {
                             JDK,
                             SLF4J,
                             NETTY),
-            module("server.metrics").uses("jobs").uses("checks", "node.queues").uses("memory")
+            module("server.metrics").uses("jobs", "node.integrity").uses("checks", "node.queues")
+                    .uses("memory")
                     .uses("node.requests", "node.redelivery", "request", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
@@ -412,11 +413,14 @@ class ArchitectureTest {
                             "server.folder",
                             "server.transport", "storage", "storage.rocksdb", "transport")
                     .outside(JDK, SLF4J),
+            module("server.scrub")
+                    .uses("api", "checks", "log", "node.integrity", "server.folder", "storage")
+                    .outside(JDK, SLF4J),
             module("server.debug").uses("http.exchange", "api").outside(JDK, "com.sun.management..",
                     "jdk.jfr.."),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
                     "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
-            module("server").uses("node.integrity")
+            module("server").uses("node.integrity", "server.scrub")
                     .uses("api", "archive.backups", "archive.exporting", "checks", "frontend",
                             "frontend.connections", "frontend.loop", "frontend.security",
                             "frontend.tls", "http", "http.exchange", "http.routes", "jobs",

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,23 @@ class StatusTest {
         assertTrue(said.contains("or it happens at 2027-01-15T08:00:00Z"), said);
         said = say(answer.formatted(4, "null"));
         assertFalse(said.contains("upgrade"), said);
+    }
+
+    @Test
+    void scrubsCorruptionAndRepairsAreShown() throws Exception {
+        long earlier = Instant.now().minus(Duration.ofMinutes(190)).toEpochMilli();
+        var integrity = ",\"integrity\":{\"data\":\"%s\",\"scrubbed_at\":%s,\"repairs\":%d,\"repaired_at\":%s}}";
+        var said = say(cluster(
+                MEMBER.formatted("n1", true, 0).replace("}",
+                        integrity.formatted("intact", earlier, 2, earlier)),
+                MEMBER.formatted("n2", true, 0).replace("}",
+                        integrity.formatted("repairing", "null", 0, "null")),
+                MEMBER.formatted("n3", true, 0)));
+
+        assertEquals(List.of("n2"), said.lines().filter(line -> line.contains(" corrupt"))
+                .map(line -> line.substring(0, 2)).toList());
+        assertTrue(said.endsWith("last scrub: n1 3 h ago, n2 none yet\n"
+                + "repairs of n1: 2, the last 3 h ago; check its disk and memory"), said);
     }
 
     @Test

@@ -18,6 +18,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.NodeId;
+import org.bellwether.checks.NodeIntegrity;
+import org.bellwether.checks.ScrubStatus;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.SocketLoops;
@@ -54,6 +56,8 @@ final class HttpSurface implements AutoCloseable {
         }, false);
         http.serveDebug(exchange -> exchange.answer(new JsonObject().reply()),
                 exchange -> exchange.answer(new JsonObject().reply()));
+        http.reportIntegrity(
+                _ -> new NodeIntegrity(NodeIntegrity.TableState.INTACT, ScrubStatus.NONE));
         http.serveQueues(exchange -> exchange.answer(new JsonObject().reply()));
         http.serveLoad(_ -> new JsonObject(), JsonObject::new);
         server = http.bind(new Address("127.0.0.1", 0),

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
@@ -23,6 +24,7 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.importing.ImportState;
 import org.bellwether.checks.CheckFailure;
+import org.bellwether.checks.NodeIntegrity;
 import org.bellwether.frontend.AnnouncedPorts;
 import org.bellwether.frontend.connections.ProcessUsage;
 import org.bellwether.http.exchange.BadRequest;
@@ -42,6 +44,7 @@ public final class ClusterRoutes {
     private Map<String, Long> memoryLimits = Map.of();
     private Supplier<List<String>> nodeWarnings = List::of;
     private Supplier<List<CheckFailure>> failedChecks = List::of;
+    private Function<NodeId, @Nullable NodeIntegrity> integrity = _ -> null;
     private boolean isStopping;
 
     public ClusterRoutes(KeyValueStore store, NodeSecurity security) {
@@ -65,6 +68,10 @@ public final class ClusterRoutes {
 
     public void reportFailedChecks(Supplier<List<CheckFailure>> failures) {
         failedChecks = failures;
+    }
+
+    public void reportIntegrity(Function<NodeId, @Nullable NodeIntegrity> ofNode) {
+        integrity = ofNode;
     }
 
     public void reportWarnings(Supplier<List<String>> warnings) {
@@ -203,7 +210,18 @@ public final class ClusterRoutes {
                 .with("link_troubles", names(peer.linkTroubles()))
                 .with("zone", placement.zone().isEmpty() ? null : placement.zone())
                 .with("preferred_leader", placement.isPreferredLeader())
-                .with("standby", placement.isStandby()).with("replaces", member.replaces());
+                .with("standby", placement.isStandby()).with("replaces", member.replaces())
+                .with("integrity", integrity(integrity.apply(member.id())));
+    }
+
+    private static @Nullable JsonObject integrity(@Nullable NodeIntegrity known) {
+        if (known == null) return null;
+        var scrub = known.scrub();
+        return new JsonObject().with("data", known.tables().name().toLowerCase(Locale.ROOT))
+                .with("corrupt_file", scrub.hasCorruptFile())
+                .with("scrubbed_at", scrub.passMillis() == 0 ? null : scrub.passMillis())
+                .with("scrub_overdue", scrub.isOverdue()).with("repairs", scrub.repairs())
+                .with("repaired_at", scrub.repairMillis() == 0 ? null : scrub.repairMillis());
     }
 
     private static List<String> names(Set<? extends Enum<?>> troubles) {
