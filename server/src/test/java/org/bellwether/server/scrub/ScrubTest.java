@@ -215,6 +215,23 @@ class ScrubTest {
         }
     }
 
+    /// The placeholder knows no cluster version, and its only peer cannot send it a snapshot.
+    @Test
+    void nodeWithoutTablesTellsItsPeers() throws Exception {
+        var first = nodes.startCluster(2, nodes::config);
+        putBetweenLargeValues(first.getFirst());
+        assertEquals(10_000, get(first.getLast(), "/v1/kv/l").length());
+        first.getFirst().close();
+        corruptBlockOfStoppedNode(1);
+        first.getLast().close();
+        Files.delete(nodes.folder(2).resolve("tables/active"));
+
+        var peer = nodes.startCluster(2, nodes::config).getFirst();
+
+        Await.until("the report",
+                () -> get(peer, "/v1/cluster").contains("n2: its data is corrupt"));
+    }
+
     @Test
     void wrongRowsAreNotServed() throws Exception {
         try (var server = LocalServers.startSingle(nodes.config(1))) {

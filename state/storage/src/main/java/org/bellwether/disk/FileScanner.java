@@ -61,11 +61,16 @@ public final class FileScanner {
 
     /// @throws IOException also if the file ends earlier
     public ByteBuffer read(int count) throws IOException {
+        return ByteBuffer.wrap(readBytes(count));
+    }
+
+    /// @throws IOException also if the file ends earlier
+    public byte[] readBytes(int count) throws IOException {
         if (count > WINDOW_BYTES && count > size() - position) throw truncated();
         var bytes = ByteBuffer.allocate(count);
         while (bytes.hasRemaining())
             bytes.put(next(bytes.remaining()));
-        return bytes.flip();
+        return bytes.array();
     }
 
     /// Adds the next bytes to a checksum, and returns its value.

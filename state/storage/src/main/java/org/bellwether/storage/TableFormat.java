@@ -146,7 +146,7 @@ public final class TableFormat {
     /// @throws IOException if it is corrupt
     static void verify(FileScanner in) throws IOException {
         try {
-            readHead(count -> in.read(count).array());
+            readHead(in::readBytes);
         } catch (StorageException corrupt) {
             throw new IOException(corrupt.getMessage(), corrupt);
         }
