@@ -24,8 +24,8 @@ final class RolloutScenarios {
     static final Scenario BUSY_PREFERRED_NODE = Scenario.of("busy preferred node",
             RolloutScenarios::congestPreferredNode);
 
-    /// A preferred node asks after 100 heartbeats, and 200 after a handover that has failed.
-    private static final int BUSY_HEARTBEATS = 160;
+    /// A preferred node asks after 100 heartbeats, and 100 after a handover that has failed.
+    private static final int BUSY_HEARTBEATS = 130;
     private static final int REQUEST_HEARTBEATS_MAX = 50;
     /// More than a follower forwards at a time, and fewer than fill its queue.
     private static final int WRITES = 100;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "transfer", description = "Transfers leadership to another voter.")
 public final class TransferCommand implements Runnable {
     @Parameters(paramLabel = "NODE", arity = "0..1",
-            description = "Name or ID of the next leader (default: the most up-to-date voter).")
+            description = "Name or ID of the next leader (default: the healthiest voter).")
     private @Nullable String to;
 
     @Mixin

@@ -113,7 +113,7 @@ public final class Node {
 
     /// Hands leadership over if this node leads.
     ///
-    /// @param to   the new leader, or null for the voter with the most entries
+    /// @param to   the new leader, or null for the best successor
     /// @param done receives true once this node knows its successor, or at once if it does not lead
     public void transfer(@Nullable NodeId to, Duration timeout, Consumer<Boolean> done) {
         if (state instanceof Running && raft().leads()) {

@@ -202,7 +202,8 @@ final class NodeWiring {
         // The interface for clients, which the preferred leader uses too.
         this.store = new NodeStore(context, timer, deadlines, local, writes, largeValues,
                 manyParts, shutdown, reads, waits, broadcast, maintenance, views, unsynced);
-        this.preference = new LeaderPreference(settings, store, replaceable.voters());
+        this.preference = new LeaderPreference(settings, loop, store, cluster,
+                replaceable.voters());
     }
 
     // Raft starts from the recovered log, so these parts are connected at the end of the start.

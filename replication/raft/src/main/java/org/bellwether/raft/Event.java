@@ -68,8 +68,12 @@ public sealed interface Event {
     /// exact timer, see [Raft#hasUnannouncedCommit].
     record Announce(long index) implements Event {}
 
+    /// Ranks the voters for each handover that names no target, until the next such event. The
+    /// leader takes the first one that it hears. Voters that are not listed come last.
+    record Successors(List<NodeId> bestFirst) implements Event {}
+
     /// Starts a leadership transfer.
     ///
-    /// @param to the new leader; null for the most up-to-date voter
+    /// @param to the new leader; null for the best of the [Successors]
     record Transfer(@Nullable NodeId to) implements Event {}
 }

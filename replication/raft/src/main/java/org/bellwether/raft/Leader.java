@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.bellwether.api.NodeId;
 import org.bellwether.raft.SendWindow.SentAppend;
 import org.jspecify.annotations.Nullable;
@@ -185,10 +186,11 @@ final class Leader implements Role {
 
     private void stepDownAfterRemoval() {
         announceCommit(core.commitIndex());
-        var successor = mostUpToDateVoter(null);
-        if (successor != null) {
-            core.out.send(successor.peer, new Message.TimeoutNow(core.term()));
-        }
+        // No time is left to catch a successor up, and one with a shorter log may lose the election.
+        var able = successors();
+        long longest = able.stream().mapToLong(Progress::expectedLast).max().orElse(0);
+        able.stream().filter(voter -> voter.expectedLast() == longest).findFirst().ifPresent(
+                successor -> core.out.send(successor.peer, new Message.TimeoutNow(core.term())));
         core.becomeFollower(core.term(), null);
     }
 
@@ -445,7 +447,9 @@ final class Leader implements Role {
 
     private boolean startTransfer(@Nullable NodeId wanted) {
         if (transferring()) return true;
-        var best = mostUpToDateVoter(wanted);
+        var best = successors().stream()
+                .filter(voter -> wanted == null || wanted.equals(voter.peer)).findFirst()
+                .orElse(null);
         if (best == null) return false;
         transferTo = best.peer;
         transferTicks = 0;
@@ -453,18 +457,13 @@ final class Leader implements Role {
         return true;
     }
 
-    /// The voter with the longest matching log among those that were heard within an election
-    /// timeout.
-    private @Nullable Progress mostUpToDateVoter(@Nullable NodeId wanted) {
-        Progress best = null;
-        for (var follower : followers.values()) {
-            boolean able = core.electorate().isVoter(follower.peer)
-                    && core.connected.contains(follower.peer)
-                    && isHeard(follower.peer);
-            if (!able || wanted != null && !wanted.equals(follower.peer)) continue;
-            if (best == null || follower.match > best.match) best = follower;
-        }
-        return best;
+    /// Returns the voters that were heard within an election timeout, in the order of
+    /// [Event.Successors].
+    private List<Progress> successors() {
+        return Stream.concat(core.successors.stream(), followers.keySet().stream()).distinct()
+                .filter(peer -> core.electorate().isVoter(peer) && core.connected.contains(peer)
+                        && isHeard(peer))
+                .map(followers::get).toList();
     }
 
     private void handOverIfCaughtUp() {

@@ -65,6 +65,11 @@ final class Progress {
         this.nextAtHeartbeat = next;
     }
 
+    /// Returns the last entry that the follower should hold when the next message reaches it.
+    long expectedLast() {
+        return streaming ? next - 1 : match;
+    }
+
     boolean maySend() {
         if (fetching) return false;
         return streaming ? window.hasRoom() : !waiting;

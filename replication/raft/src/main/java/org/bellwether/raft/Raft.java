@@ -34,6 +34,8 @@ public class Raft {
     final TreeSet<NodeId> connected = new TreeSet<>();
     final EarlySuspicion suspicion;
     final LeaderContact leaderContact;
+    /// See [Event.Successors].
+    List<NodeId> successors = List.of();
 
     private final Voting voting;
     private final EarlyDelivery earlyDelivery;
@@ -126,6 +128,7 @@ public class Raft {
             case Event.Announce(long index) -> {
                 if (role instanceof Leader leader) leader.announceCommit(index);
             }
+            case Event.Successors(var bestFirst) -> successors = List.copyOf(bestFirst);
             case Event.Transfer(var to) -> {
                 if (role instanceof Leader leader) leader.transfer(to);
             }

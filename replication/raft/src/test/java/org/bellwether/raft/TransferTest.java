@@ -56,12 +56,52 @@ class TransferTest {
     }
 
     @Test
-    void mostUpToDateVoterIsTheDefaultTarget() {
-        cores.block(leader, cores.n(2));
-        leader.propose("a");
-        cores.settle();
+    void firstSuccessorIsTheDefaultTarget() {
+        leader.handle(new Event.Successors(List.of(cores.n(3).id, cores.n(2).id)));
         leader.handle(new Event.Transfer(null));
         cores.settle();
+        assertTrue(cores.n(3).raft().leads());
+    }
+
+    @Test
+    void successorThatIsNotHeardIsSkipped() {
+        leader.handle(new Event.Successors(List.of(Cores.id(9), cores.n(2).id)));
+        cores.isolate(cores.n(2));
+        cores.run(Cores.CONFIG.electionTicksMin() + 1);
+        leader.handle(new Event.Transfer(null));
+        cores.settle();
+        assertTrue(cores.n(3).raft().leads());
+    }
+
+    @Test
+    void removedLeaderHandsOverToItsFirstSuccessor() {
+        leader.handle(new Event.Successors(List.of(cores.n(3).id, cores.n(2).id)));
+        leader.handle(new Event.Reconfigure(leader.raft().membership().without(leader.id)));
+        cores.run(2);
+        assertTrue(cores.n(3).raft().leads());
+    }
+
+    @Test
+    void removedLeaderSkipsASuccessorThatCannotWin() {
+        var five = new Cores(5).link();
+        var removed = five.elect(five.n(1));
+        five.run(20);
+        removed.handle(new Event.Successors(List.of(five.n(5).id, five.n(4).id)));
+        five.lose(packet -> packet.to() == five.n(5)
+                && packet.message() instanceof Message.Append);
+        removed.propose("a");
+        five.run(30);
+        removed.handle(new Event.Reconfigure(removed.raft().membership().without(removed.id)));
+        five.run(2);
+        assertTrue(five.n(4).raft().leads());
+    }
+
+    @Test
+    void leaderWhoseDiskHangsHandsOverToItsFirstSuccessor() {
+        leader.handle(new Event.Successors(List.of(cores.n(3).id, cores.n(2).id)));
+        leader.diskWaits = true;
+        leader.propose("a");
+        cores.run(Cores.CONFIG.electionTicksMin() + 5);
         assertTrue(cores.n(3).raft().leads());
     }
 

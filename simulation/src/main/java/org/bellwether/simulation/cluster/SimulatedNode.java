@@ -481,7 +481,7 @@ public final class SimulatedNode {
         transfer(null);
     }
 
-    /// @param to null for the most up-to-date voter
+    /// @param to null for the best successor
     public void transfer(@Nullable NodeId to) {
         onLoop(node -> {
             if (isReady() && node.raft().leads()) {

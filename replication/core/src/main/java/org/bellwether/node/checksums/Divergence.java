@@ -15,7 +15,6 @@ import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.raft.Event;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SnapshotStorage;
@@ -141,7 +140,6 @@ public final class Divergence {
             addEvents(raft, majority);
             compareWith(majority);
         }
-        if (repair.needsSuccessor()) handOver(raft, majority);
     }
 
     /// A marker is due if an entry was applied since the last one, or if a node has no checksum for the last
@@ -180,24 +178,15 @@ public final class Divergence {
         if (!undecided) differingBefore = differing;
     }
 
-    /// Hands leadership to a voter with correct tables, because this leader's tables are wrong.
-    private void handOver(Raft raft, @Nullable MajorityChecksum checksum) {
-        if (raft.transferring()) return;
-        if (checksum == null) {
-            context.handle(new Event.Transfer(null));
-            return;
-        }
-        // Prefer the voter heard last: the link of a dead machine may still be open.
-        NodeId next = null;
-        int silentTicks = Integer.MAX_VALUE;
-        for (var voter : raft.membership().voters()) {
-            var report = raft.report(voter);
-            if (report == null || !report.connected() || !quorum.agrees(voter, checksum)) continue;
-            if (report.silentTicks() >= silentTicks) continue;
-            next = voter;
-            silentTicks = report.silentTicks();
-        }
-        if (next != null) context.handle(new Event.Transfer(next));
+    /// Whether this leader knows that a node's tables differ from the majority's.
+    public boolean differs(NodeId node) {
+        return majority != null && !withoutChecksum.contains(node)
+                && quorum.differingNodes(majority).contains(node);
+    }
+
+    /// Whether this leader knows the correct checksum, and the node has not reported that one.
+    public boolean awaitsChecksumOf(NodeId node) {
+        return majority != null && majority.checksum() != null && !quorum.agrees(node, majority);
     }
 
     private void compareWith(MajorityChecksum checksum) {

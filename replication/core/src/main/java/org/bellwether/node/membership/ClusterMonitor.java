@@ -46,6 +46,9 @@ public final class ClusterMonitor {
     private final NodeHealth health;
     private final Throttling throttling;
     private final VitalsExchange vitals;
+    private final SuccessorSurvey survey;
+    private final HandoverBudget budget;
+    private final Handovers handovers;
     private final LeaderRelief relief;
     private final ClusterViewBuilder views;
     private final List<Consumer<? super SecurityRecord>> securityListeners = new ArrayList<>(1);
@@ -70,9 +73,14 @@ public final class ClusterMonitor {
                 throttling, loop.nanoTime());
         this.health = new NodeHealth(settings, loop, storage, logWriter, lag, diagnosis, context,
                 events);
-        this.relief = new LeaderRelief(settings, context, health, diagnosis, throttling, events);
         this.views = new ClusterViewBuilder(self, settings.cluster().tick(), links, catchUpMonitor,
                 health, maintenance.integrity());
+        this.survey = new SuccessorSurvey(settings, maintenance, health, diagnosis, throttling,
+                views);
+        this.budget = new HandoverBudget(settings.cluster());
+        this.handovers = new Handovers(loop, context, survey, budget);
+        this.relief = new LeaderRelief(settings, maintenance.repair(), health, survey, throttling,
+                handovers, events);
     }
 
     // Members.
@@ -165,6 +173,9 @@ public final class ClusterMonitor {
                 || message instanceof PeerMessage.Integrity)
             return;
         views.heard(from, loop.nanoTime());
+        var raft = context.raft();
+        if (raft != null && message instanceof PeerMessage.Consensus(var inner))
+            survey.received(raft, inner);
     }
 
     /// Returns the time since the last message from this peer.
@@ -210,6 +221,18 @@ public final class ClusterMonitor {
         return throttling;
     }
 
+    SuccessorSurvey survey() {
+        return survey;
+    }
+
+    HandoverBudget budget() {
+        return budget;
+    }
+
+    Handovers handovers() {
+        return handovers;
+    }
+
     public void onTick(Raft raft) {
         throttling.onTick(loop.nanoTime());
         health.tick(raft, loop.nanoTime());
@@ -227,8 +250,10 @@ public final class ClusterMonitor {
     public void onHeartbeat(Raft raft, long nowNanos) {
         links.updateLinks();
         health.onHeartbeat(raft, maintenance.bytesApplied(), nowNanos);
+        survey.onHeartbeat(raft);
         if (!raft.leads()) return;
         catchUpMonitor.onHeartbeat(raft, nowNanos);
+        handovers.rank(raft);
         relief.onHeartbeat(raft, nowNanos);
     }
 

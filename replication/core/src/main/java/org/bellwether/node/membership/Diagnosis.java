@@ -9,7 +9,6 @@ import org.bellwether.api.ClusterView.LinkTrouble;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.NodeId;
 import org.bellwether.transport.PeerMessage.Vitals;
-import org.jspecify.annotations.Nullable;
 
 /// Decides which nodes are clearly worse off than some voter. It only compares, so a cluster whose
 /// nodes are all slow, all far apart, or all miss the same dead node has no sick one. Pure.
@@ -83,18 +82,9 @@ final class Diagnosis {
                 && updatedNanos - since >= symptom.electionTimeouts * electionTimeoutNanos;
     }
 
-    /// Returns a symptom that the node has shown for long enough, or null.
-    @Nullable
-    Symptom symptomOf(NodeId node) {
-        for (var symptom : Symptom.values()) {
-            if (has(node, symptom)) return symptom;
-        }
-        return null;
-    }
-
-    /// Whether the node answers, and shows not even the beginning of a symptom.
-    boolean isHealthy(NodeId node) {
+    /// Whether the node answers, and shows not even the beginning of one of these symptoms.
+    boolean isFreeOf(NodeId node, Collection<Symptom> symptoms) {
         var since = sinceNanos.get(node);
-        return since != null && since.isEmpty();
+        return since != null && symptoms.stream().noneMatch(since::containsKey);
     }
 }

@@ -2,94 +2,83 @@ package org.bellwether.node.membership;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
-import org.bellwether.api.NodeId;
+import org.bellwether.api.Member;
+import org.bellwether.node.checksums.TableRepair;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
-import org.bellwether.node.context.NodeContext;
-import org.bellwether.raft.Event;
+import org.bellwether.node.membership.SuccessorRanking.Demand;
 import org.bellwether.raft.Raft;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Hands leadership over to a voter that is well, if this leader is sick by the [Diagnosis] or gets
-/// too little CPU time. Each attempt pauses writes, so a node makes only a few.
+/// Hands leadership over if this leader's tables are damaged, if it is sick by the [Diagnosis], or
+/// if it gets too little CPU time.
 final class LeaderRelief {
-    private static final int HANDOVERS_MAX = 3;
+    private static final Logger log = LoggerFactory.getLogger(LeaderRelief.class);
+    /// After more elections in one period, starvation counts as the effect of the load.
+    private static final int ELECTIONS_MAX = 3;
     private static final long PERIOD_NANOS = Duration.ofMinutes(10).toNanos();
-    private static final int RETRY_ELECTION_TIMEOUTS = 5;
 
-    private final NodeId self;
-    private final boolean isPreferred;
-    private final long retryNanos;
-    private final NodeContext context;
+    private final Member self;
+    private final TableRepair repair;
     private final NodeHealth health;
-    private final Diagnosis diagnosis;
+    private final SuccessorSurvey survey;
     private final Throttling throttling;
+    private final Handovers handovers;
     private final EventLog events;
     private final Deque<Long> electionNanos = new ArrayDeque<>();
-    private final Deque<Long> attemptNanos = new ArrayDeque<>();
 
-    LeaderRelief(NodeSettings settings, NodeContext context, NodeHealth health,
-            Diagnosis diagnosis, Throttling throttling, EventLog events) {
-        this.self = settings.self();
-        this.isPreferred = settings.joinRecord().self().placement().isPreferredLeader();
-        this.retryNanos = RETRY_ELECTION_TIMEOUTS * settings.cluster().electionTimeout().toNanos();
-        this.context = context;
+    LeaderRelief(NodeSettings settings, TableRepair repair, NodeHealth health,
+            SuccessorSurvey survey, Throttling throttling, Handovers handovers, EventLog events) {
+        this.self = settings.joinRecord().self();
+        this.repair = repair;
         this.health = health;
-        this.diagnosis = diagnosis;
+        this.survey = survey;
         this.throttling = throttling;
+        this.handovers = handovers;
         this.events = events;
     }
 
     void leaderElected(long nowNanos) {
         electionNanos.addLast(nowNanos);
-        if (electionNanos.size() > HANDOVERS_MAX + 1) electionNanos.removeFirst();
+        if (electionNanos.size() > ELECTIONS_MAX + 1) electionNanos.removeFirst();
     }
 
     /// Called by a leader.
     void onHeartbeat(Raft raft, long nowNanos) {
-        // The load may starve the next leader as well, so all changes of the leader count here.
+        if (repair.needsSuccessor()) relieveOfDamage(raft);
+        electionNanos.removeIf(nanos -> nowNanos - nanos >= PERIOD_NANOS);
         boolean isStarved = health.isStarvedForLong() && !isMajorityThrottled(raft)
-                && countRecent(electionNanos, nowNanos) <= HANDOVERS_MAX;
-        var symptom = diagnosis.symptomOf(self);
-        // The operator may prefer a distant node, because the application is beside it.
-        if (isPreferred && symptom == Diagnosis.Symptom.SLOW_LINK) symptom = null;
+                && electionNanos.size() <= ELECTIONS_MAX;
+        var symptom = survey.symptomOf(self);
         if (!isStarved && symptom == null) return;
-        if (raft.transferring() || !mayAttempt(nowNanos)) return;
         var reason = symptom == null ? Trouble.SLOW_PROCESSOR.text() : symptom.text;
-        raft.membership().members().stream()
-                .filter(member -> member.voter() && !member.placement().isStandby()
-                        && health.canTakeOver(raft, member.id(), nowNanos)
-                        // Before version 7 of the rules, no voter is known to be healthy.
-                        && (isStarved
-                                ? diagnosis.symptomOf(member.id()) == null
-                                        && !throttling.hasWarned(member.id())
-                                : diagnosis.isHealthy(member.id())))
-                .max(Comparator.comparing(member -> member.placement().isPreferredLeader()))
-                .ifPresent(next -> {
-                    attemptNanos.addLast(nowNanos);
-                    events.add(Kind.NODE_TROUBLED, self, raft.term(), raft.membership().nameOf(self)
-                            + " transfers leadership to " + next.name() + ", because " + reason);
-                    context.handle(new Event.Transfer(next.id()));
-                });
+        handovers.attempt(raft, isStarved ? Demand.UNTHROTTLED : Demand.PROVEN,
+                next -> events.add(Kind.NODE_TROUBLED, self.id(), raft.term(),
+                        raft.membership().nameOf(self.id()) + " transfers leadership to " + next
+                                + ", because " + reason));
+    }
+
+    private void relieveOfDamage(Raft raft) {
+        Consumer<String> starting = next -> log.info(
+                "transferring leadership to {}, because this node's data must be repaired", next);
+        if (repair.whyUntrusted() == null) {
+            handovers.attempt(raft, Demand.FIT, starting);
+            return;
+        }
+        // This leader executes no writes, so an attempt pauses none.
+        handovers.insist(raft, Demand.SOUND_TABLES, starting);
+        handovers.attempt(raft, Demand.PLAUSIBLE_TABLES, starting);
     }
 
     /// Then each quorum includes a throttled voter, and the others probably have the same limit.
     private boolean isMajorityThrottled(Raft raft) {
         var voters = raft.membership().voters();
-        return 2 * voters.stream().filter(id -> id.equals(self) || throttling.hasWarned(id))
+        return 2 * voters.stream().filter(id -> id.equals(self.id()) || throttling.hasWarned(id))
                 .count() > voters.size();
-    }
-
-    private boolean mayAttempt(long nowNanos) {
-        return countRecent(attemptNanos, nowNanos) < HANDOVERS_MAX
-                && (attemptNanos.isEmpty() || nowNanos - attemptNanos.getLast() >= retryNanos);
-    }
-
-    private static int countRecent(Deque<Long> times, long nowNanos) {
-        times.removeIf(nanos -> nowNanos - nanos >= PERIOD_NANOS);
-        return times.size();
     }
 }

@@ -104,6 +104,7 @@ public final class LeaderTerm {
         upgrade.expire(nowNanos);
         upgrade.advance(raft);
         changes.onHeartbeat(raft, nowNanos);
+        if (changes.needsSuccessor(raft)) leadership.handOverBeforeLosingVote(raft);
     }
 
     /// The term is over: returns the changes that were not made.

@@ -93,11 +93,11 @@ public final class Leadership {
         return new Outcome.Applied(Result.Done.DONE, storage.revision());
     }
 
-    /// @param to   null for the voter with the most entries
+    /// @param to   null for the first of the [SuccessorRanking]
     /// @param done called once
     public void handOver(@Nullable NodeId to, long deadlineNanos,
             Consumer<PendingTransfers.End> done) {
-        context.handle(new Event.Transfer(to));
+        transfer(to);
         var raft = context.raft();
         if (raft == null) {
             done.accept(PendingTransfers.End.UNKNOWN);
@@ -109,12 +109,23 @@ public final class Leadership {
         }
     }
 
+    private void transfer(@Nullable NodeId to) {
+        var raft = context.raft();
+        if (to == null && raft != null) cluster.handovers().rank(raft);
+        context.handle(new Event.Transfer(to));
+    }
+
+    void handOverBeforeLosingVote(Raft raft) {
+        cluster.handovers().attempt(raft, SuccessorRanking.Demand.FIT, next -> log.info(
+                "transferring leadership to {}, because this node is to lose its vote", next));
+    }
+
     /// Repeats a transfer that did not succeed. Raft gives up after one election timeout, because
     /// the leader accepts no writes meanwhile; with slow disks a transfer may take longer.
     public void onHeartbeat(Raft raft, long nowNanos) {
         transfers.expire(nowNanos);
         if (transfers.isEmpty() || !raft.leads() || raft.transferring()) return;
-        context.handle(new Event.Transfer(transfers.firstTarget()));
+        transfer(transfers.firstTarget());
     }
 
     /// Answers the callers of running transfers, because the node stops.

@@ -31,21 +31,15 @@ import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Membership changes while this node leads, one at a time: those that callers requested, in order, then those
 /// of the [MembershipPlanner]. Nothing here is appended yet, so a caller that gets an error knows that nothing
 /// happened.
 public final class MembershipChanges {
-    private static final Logger log = LoggerFactory.getLogger(MembershipChanges.class);
     private static final Outcome NO_ROOM = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space left for the log, not even for a membership change"));
     private static final Outcome NO_ROOM_FOR_SCRIPTS = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space for more scripts; deletes and reads still work"));
-
-    /// Writes pause during a handover, so one that has failed is repeated only after this long.
-    private static final int HANDOVER_RETRY_HEARTBEATS = 100;
 
     private final ClusterConfig config;
     private final Supplier<NodeId> ids;
@@ -57,7 +51,6 @@ public final class MembershipChanges {
     private final MembershipPlanner planner;
     private final PromotionPace pace;
     private final Deque<PendingWrite> pending = new ArrayDeque<>();
-    private int heartbeatsUntilHandover;
 
     private sealed interface Decision {
         record Refuse(String why) implements Decision {}
@@ -110,16 +103,11 @@ public final class MembershipChanges {
         planner.onHeartbeat(raft);
         pace.onHeartbeat(raft, planner.awaitedLearner(raft), nowNanos);
         advance(raft);
-        if (heartbeatsUntilHandover > 0) {
-            heartbeatsUntilHandover--;
-        } else if (pending.isEmpty() && raft.acceptsReconfiguration()) {
-            var next = planner.nextLeader(raft);
-            if (next == null) return;
-            heartbeatsUntilHandover = HANDOVER_RETRY_HEARTBEATS;
-            log.info("transferring leadership to {}, because this node is to lose its vote",
-                    raft.membership().nameOf(next));
-            context.handle(new Event.Transfer(next));
-        }
+    }
+
+    /// Whether this leader is to lose its vote, and has no other change to make first.
+    boolean needsSuccessor(Raft raft) {
+        return pending.isEmpty() && raft.acceptsReconfiguration() && planner.isToLoseVote(raft);
     }
 
     /// Makes the next changes, as far as Raft accepts them now.

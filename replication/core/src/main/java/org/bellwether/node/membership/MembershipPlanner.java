@@ -277,14 +277,9 @@ final class MembershipPlanner {
                 .orElse(null);
     }
 
-    /// Returns the voter that should take over because this leader is to lose its vote, or null.
-    @Nullable
-    NodeId nextLeader(Raft raft) {
-        if (!self.equals(surplusVoter(raft))) return null;
-        return votersWithout(raft.membership(), self).stream()
-                .filter(voter -> rules.mayVote(voter) && hasCaughtUp(raft, voter.id()))
-                .max(Comparator.comparing(voter -> voter.placement().isPreferredLeader()))
-                .map(Member::id).orElse(null);
+    /// Whether this leader must hand over, so that the next one can take its vote away.
+    boolean isToLoseVote(Raft raft) {
+        return self.equals(surplusVoter(raft));
     }
 
     private @Nullable PlannedChange ifSafe(Raft raft, Membership next, @Nullable Member dead) {

@@ -276,15 +276,11 @@ final class NodeHealth {
         return pauses.isStarvedForLong();
     }
 
-    /// Whether this peer has the committed entries on its disk, and no [Trouble]. Called by a leader
-    /// after [#onHeartbeat].
-    boolean canTakeOver(Raft raft, NodeId peer, long nowNanos) {
+    /// Whether this leader has a current report of the peer.
+    boolean hasReported(NodeId peer, long nowNanos) {
         var record = records.get(peer);
-        var report = raft.report(peer);
-        return record != null && report != null && report.connected()
-                && record.troubles.toSet().isEmpty() && record.report != null
-                && nowNanos - record.reportNanos <= REPORT_AGE_MAX_NANOS
-                && report.matchIndex() >= commitIndexTwoHeartbeatsAgo;
+        return record != null && record.report != null
+                && nowNanos - record.reportNanos <= REPORT_AGE_MAX_NANOS;
     }
 
     /// Whether so many voters are full that new entries could not be committed. The leader must not append then:

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingTransfers {
     private final List<Transfer> pending = new ArrayList<>();
 
-    /// @param to null for the voter with the most entries
+    /// @param to null for any voter
     private record Transfer(@Nullable NodeId to, long deadlineNanos, Consumer<End> done) {}
 
     /// The result of a transfer.
@@ -25,7 +25,7 @@ public final class PendingTransfers {
         UNKNOWN
     }
 
-    /// @param to   null for the voter with the most entries
+    /// @param to   null for any voter
     /// @param done called once
     void add(@Nullable NodeId to, long deadlineNanos, Consumer<End> done) {
         pending.add(new Transfer(to, deadlineNanos, done));

@@ -1,6 +1,7 @@
 package org.bellwether.node.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -274,13 +275,14 @@ class MembershipPlannerTest {
     }
 
     @Test
-    void leaderHandsOverToAPreferredLearnerOfItsZone() {
+    void leaderLosesItsVoteToAPreferredLearnerOfItsZone() {
         lead(inZones("a", "b", "c").withPlacement(D,
                 new Placement("a", Placement.Duty.PREFERRED_LEADER)));
         run(STEADY);
-        assertNull(planner.nextLeader(raft));
+        assertFalse(planner.isToLoseVote(raft));
         settle();
-        assertEquals(D, planner.nextLeader(raft));
+        assertTrue(raft.membership().isVoter(D));
+        assertTrue(planner.isToLoseVote(raft));
     }
 
     @Test
