@@ -231,7 +231,7 @@ class ArchitectureTest {
             module("node.waits")
                     .uses("api", "fields", "jobs", "machine", "machine.call", "machine.rows",
                             "machine.scope", "machine.tree", "node.config", "node.loop",
-                            "node.requests", "request", "transport")
+                            "node.requests", "request", "storage", "transport")
                     .outside(JDK),
             module("node.redelivery")
                     .uses("api", "fields", "jobs", "machine", "machine.call", "machine.keyspace",

@@ -12,6 +12,7 @@ import org.bellwether.api.WaitingCall;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;
@@ -54,6 +55,15 @@ final class WaitingPops {
         return supply.existsFor(call);
     }
 
+    /// A call that meets a bad block waits for an offer from the leader, which has its own tables.
+    private boolean seesSupply(WaitingCall call) {
+        try {
+            return hasSupply(call);
+        } catch (StorageDamagedException _) {
+            return false;
+        }
+    }
+
     /// A call that will probably find an element accepts early, without waiting for an offer. So it
     /// costs one round trip, like a plain pop.
     Wait add(WaitingCall call, Consumer<? super Outcome> reply) {
@@ -62,7 +72,7 @@ final class WaitingPops {
         pops.put(pop.id, pop);
         var current = session;
         if (current != null && current.unsent.isEmpty() && current.hasRoom()) {
-            if (mayAccept(current) && hasSupply(call)) accept(pop, current);
+            if (mayAccept(current) && seesSupply(call)) accept(pop, current);
             enter(pop, current);
         } else if (current != null) {
             current.unsent.add(pop);
