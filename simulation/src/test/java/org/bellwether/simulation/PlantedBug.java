@@ -375,7 +375,7 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                                 return false;
                             }
                         })),
-                new PlantedBug("unsent request to lead doubles the wait",
+                new PlantedBug("unsent request to lead restarts the wait",
                         RolloutScenarios.BUSY_PREFERRED_NODE, "the preferred node does not ask",
                         Wiring.REAL.withVoters(new VoterRules() {
                             @Override
