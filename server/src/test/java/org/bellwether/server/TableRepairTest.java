@@ -1,13 +1,18 @@
 package org.bellwether.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +29,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Expiry;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -155,6 +161,37 @@ class TableRepairTest {
                 .map(delete -> client.write(delete, TIMEOUT).join()).toList();
         assertEquals(KEYS - 1, outcomes.stream().filter(Outcome.Applied.class::isInstance).count());
         assertTrue(outcomes.toString().contains("is corrupt"), outcomes::toString);
+    }
+
+    @Test
+    void singleNodeOutlivesBlockingCallsAndExpiryInItsBadBlock() throws Exception {
+        startCluster(1, StorageKind.ROCKSDB);
+        var client = running.getFirst().client(Runnable::run);
+        var expiry = new Expiry.In(Duration.ofSeconds(5).toMillis());
+        for (int key = 0; key < KEYS; key++) {
+            var put = new Command.Put(Bytes.utf8("key " + key), valueOf(key), expiry);
+            assertInstanceOf(Outcome.Applied.class, client.write(put, TIMEOUT).join());
+        }
+        restart(0, tables -> {
+            for (var file : filesIn(tables))
+                if (file.toString().endsWith(".sst") && Files.size(file) > 2 * VALUE_BYTES)
+                    flipBit(file);
+        });
+        var resp = configs.getFirst().endpoints().resp().getFirst().address();
+        try (var socket = new Socket(resp.host(), resp.port())) {
+            var replies = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+            for (int key = 0; key < KEYS; key++) {
+                socket.getOutputStream()
+                        .write(("BLPOP \"key " + key + "\" 0.01\r\n").getBytes(UTF_8));
+                assertNotNull(replies.readLine());
+            }
+        }
+        var restarted = running.getFirst().client(Runnable::run);
+        Await.until("expired keys", () -> IntStream.range(0, KEYS).allMatch(key -> !(restarted
+                .read(new Read.Get(Bytes.utf8("key " + key)), Consistency.LINEARIZABLE, TIMEOUT)
+                .join() instanceof Outcome.Applied(Result.Found _, var _))));
+        assertInstanceOf(Outcome.Applied.class,
+                restarted.write(new Command.Put(Bytes.utf8("~"), Bytes.EMPTY), TIMEOUT).join());
     }
 
     @Test

@@ -55,13 +55,9 @@ final class Replacement {
                 + " data aside, and joins as a new node. {}", damaged.problem(), damaged.waysOut());
         var answer = awaitJoin(cluster);
         var copy = damaged.setAside(cluster);
-        if (copy == null) {
-            log.warn("joining as a new node. The old data was deleted, because the disk has no"
-                    + " space for both");
-        } else {
-            log.warn("joining as a new node. The old data is in {}, which you can delete once"
-                    + " this node is ready", copy);
-        }
+        log.warn("joining as a new node, which needs space for a second copy of the data. The old"
+                + " one is in {}, which you can delete once this node is ready", copy);
+
         Joining.createFolder(damaged.dir(), answer);
         DamagedFolder.finishSettingAside(damaged.dir());
     }

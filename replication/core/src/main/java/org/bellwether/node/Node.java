@@ -99,7 +99,7 @@ public final class Node {
         wiring.logWriter.start(space, driver);
         parts.transport().start(wiring.newReceiver(driver));
         wiring.cluster.follow(driver.raft().membership());
-        wiring.maintenance.repair().start();
+        wiring.maintenance.repair().start(driver.raft());
         new NodeTicker(parts, wiring, driver).start();
         started.run();
     }

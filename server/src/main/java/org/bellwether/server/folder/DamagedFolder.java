@@ -105,8 +105,8 @@ public record DamagedFolder(Path dir, String problem) {
     /// Makes room for a new node. After a crash, the call can be repeated.
     ///
     /// @param committed the cluster that has committed an entry without this node
-    /// @return where the old data is; null if it was deleted, because the new node needs its space
-    public @Nullable Path setAside(ClusterId committed) throws StartException {
+    /// @return where the old data is
+    public Path setAside(ClusterId committed) throws StartException {
         var aside = new SetAside(dir);
         try {
             if (!aside.isUnfinished()) {

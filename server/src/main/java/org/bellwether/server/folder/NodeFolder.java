@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.LostEntriesException;
@@ -82,9 +81,9 @@ public final class NodeFolder implements AutoCloseable {
                 listed);
         this.formerAddresses = formerAddresses(history, self());
         TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
-        boolean hasPeers = Stream.concat(latestMembership.members().stream(),
-                listed.contacts().stream())
-                .anyMatch(member -> !member.id().equals(identity.node()));
+
+        boolean hasPeers = latestMembership.hasCopyBeside(identity.node());
+
         this.tables = new TablesAtStart(config, recovered, hasPeers).open();
         this.disk = newThread("disk");
         this.background = newThread("background");

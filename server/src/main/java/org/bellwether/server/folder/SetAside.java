@@ -1,23 +1,19 @@
 package org.bellwether.server.folder;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 import org.bellwether.api.ClusterId;
 import org.bellwether.disk.Folders;
-import org.bellwether.log.LogConfig;
-import org.jspecify.annotations.Nullable;
 
 /// Moves a node's data into `set-aside`, which has the layout of a data directory. Only the latest
-/// such copy is kept.
+/// such copy is kept. It stays even if the new node needs its space: a commit proves that the
+/// others have intact logs, but not that one of them has intact tables.
 ///
 /// The copy is called `set-aside.new` until the new node has its log. The old log moves first, so
 /// `set-aside.new/log` tells a start after a crash that the old node is gone, that the directory is
@@ -32,18 +28,12 @@ final class SetAside {
     private final Path dir;
     private final Path tables;
     private final Path unfinished;
-    private final ToLongFunction<Path> freeBytes;
 
     SetAside(Path dir) {
-        this(dir, path -> path.toFile().getUsableSpace());
-    }
-
-    /// @param freeBytes returns the free space on the disk of a directory
-    SetAside(Path dir, ToLongFunction<Path> freeBytes) {
         this.dir = dir;
         this.tables = dir.resolve(Tables.FOLDER);
         this.unfinished = dir.resolve(NAME + ".new");
-        this.freeBytes = freeBytes;
+
     }
 
     boolean isUnfinished() {
@@ -67,11 +57,10 @@ final class SetAside {
         move(dir.resolve(DataFolder.LOG), unfinished);
     }
 
-    /// Returns the final name of the copy; null if its data was deleted for lack of space.
-    @Nullable
+    /// Returns the final name of the copy.
     Path moveRest() throws IOException {
         moveTables();
-        return deleteIfSpaceIsShort() ? null : dir.resolve(NAME);
+        return dir.resolve(NAME);
     }
 
     private void moveTables() throws IOException {
@@ -103,22 +92,6 @@ final class SetAside {
                 .filter(entry -> !NO_DATA.contains(entry.getFileName().toString())).toList();
     }
 
-    /// The new node needs as much space as the old one, and the cluster has all committed data.
-    private boolean deleteIfSpaceIsShort() throws IOException {
-        var oldLog = unfinished.resolve(DataFolder.LOG);
-        var oldTables = unfinished.resolve(Tables.FOLDER).toRealPath();
-        long forLog = bytesIn(oldLog) + LogConfig.DEFAULT.freeFloorBytes();
-        if (freeBytes.applyAsLong(dir) >= forLog
-                && freeBytes.applyAsLong(oldTables) >= forLog + bytesIn(oldTables))
-            return false;
-        // The two directories stay, because they record the progress.
-        for (var folder : List.of(oldTables, oldLog)) {
-            for (var entry : entriesOf(folder))
-                Folders.delete(entry);
-        }
-        return true;
-    }
-
     /// Called when the new node has its log.
     void finish() throws IOException {
         Renames.run(renames -> renames.rename(unfinished, dir.resolve(NAME)));
@@ -131,14 +104,6 @@ final class SetAside {
     private static List<Path> entriesOf(Path folder) throws IOException {
         try (var entries = Files.list(folder)) {
             return entries.toList();
-        }
-    }
-
-    private static long bytesIn(Path folder) throws IOException {
-        try (var all = Files.walk(folder)) {
-            return all.mapToLong(each -> each.toFile().length()).sum();
-        } catch (UncheckedIOException unreadable) {
-            throw unreadable.getCause();
         }
     }
 }

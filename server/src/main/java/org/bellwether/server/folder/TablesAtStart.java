@@ -20,7 +20,7 @@ import org.bellwether.storage.rocksdb.StoredState;
 
 /// Decides on which tables a node starts, and changes no file before that is decided.
 ///
-/// | the tables | with other members | alone |
+/// | the tables | with peers | alone |
 /// |---|---|---|
 /// | are intact, or have a bad block that has stopped nothing | opened | opened |
 /// | have a bad block that has stopped the node | placeholder | opened |
@@ -29,7 +29,7 @@ import org.bellwether.storage.rocksdb.StoredState;
 ///
 /// A node on a [placeholder][Storage#damageAtStart] fetches new tables from another node.
 ///
-/// @param hasPeers whether the cluster has other members
+/// @param hasPeers whether another member may have the data
 record TablesAtStart(ServerConfig config, Recovered log, boolean hasPeers) {
 
     Tables open() throws StartException {

@@ -122,6 +122,10 @@ final class ScrubPass {
         boolean needsRewrite = false;
         for (var file : folder.storage().verifyFiles(pace::pauseIfDue)) {
             needsRewrite |= file.isRewritable();
+            if (!file.isRewritable() && !file.reason().contains(".sst")) {
+                log.error("a restart would not find the data in {}. Unless another node is"
+                        + " healthy, take a backup while this one runs", folder.dir());
+            }
             if (file.isRewritable())
                 reportFile(Stage.TABLE_FILES, file.reason());
             else

@@ -148,13 +148,4 @@ class DamagedFolderTest {
         assertEquals(List.of(), new SetAside(dir).tablesEntries());
         assertEquals(cluster, TablesOwner.read(dir.resolve("set-aside.new/tables")));
     }
-
-    @Test
-    void copyGivesWayIfSpaceIsShort() throws Exception {
-        var aside = new SetAside(dir, _ -> 1 << 20);
-        aside.begin(cluster);
-        assertNull(aside.moveRest());
-        assertNull(TablesOwner.read(dir.resolve("set-aside.new/tables")));
-        assertTrue(aside.isUnfinished());
-    }
 }

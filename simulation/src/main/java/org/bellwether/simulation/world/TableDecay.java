@@ -5,7 +5,6 @@ import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
-import org.bellwether.redis.dump.RdbFileReader.Visitor;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Restore;

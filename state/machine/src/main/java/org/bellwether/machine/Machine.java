@@ -74,6 +74,7 @@ public final class Machine implements ChangeFeed {
     private final RunningTotals totals = new RunningTotals();
     private final RangeIndex rangeIndex = new RangeIndex();
     private final UsedKeys usedKeys = new UsedKeys();
+    private final UnreadableRows unreadable = new UnreadableRows();
     private final List<Consumer<? super Settings>> settingsListeners = new ArrayList<>();
     private final List<WrittenRows> writtenRows = new ArrayList<>();
     private Settings reportedSettings = Settings.DEFAULT;
@@ -293,7 +294,8 @@ public final class Machine implements ChangeFeed {
     /// @param host reads these layers
     public Supplier<OpenEntry> open(Layers layers, Stamp stamp, WriteLimits write, WriteHost host) {
         var start = startOn(layers, host.rows());
-        return () -> new OpenEntry(start, stamp, write, host, heldBytesMax).watchingWith(layers);
+        return () -> new OpenEntry(start, stamp, write, host, heldBytesMax).watchingWith(layers)
+                .tolerating(unreadable);
     }
 
     /// Returns the layer of a [marker][Payload#isMarker].
@@ -375,6 +377,10 @@ public final class Machine implements ChangeFeed {
 
     public RunningTotals totals() {
         return totals;
+    }
+
+    public UnreadableRows unreadable() {
+        return unreadable;
     }
 
     public UsedKeys usedKeys() {

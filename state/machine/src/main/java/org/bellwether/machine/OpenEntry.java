@@ -2,7 +2,6 @@ package org.bellwether.machine;
 
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -77,7 +76,7 @@ public final class OpenEntry {
     private boolean isSpoiled;
     private @Nullable ChangedKeyspace finalRows;
     private boolean isFinalReadOver;
-    private @Nullable Consumer<StorageDamagedException> onUnreadable;
+    private UnreadableRows unreadable = new UnreadableRows();
     private @Nullable Executed finished;
 
     /// The result of an entry.
@@ -118,17 +117,13 @@ public final class OpenEntry {
         return this;
     }
 
-    /// Refuses the writes and reads that meet damaged rows, instead of throwing.
-    ///
-    /// @param listener is called on the thread that executes
-    public OpenEntry refusingUnreadable(Consumer<StorageDamagedException> listener) {
-        onUnreadable = listener;
+    OpenEntry tolerating(UnreadableRows rows) {
+        unreadable = rows;
         return this;
     }
 
     private Outcome refuseUnreadable(StorageDamagedException damaged) {
-        if (onUnreadable == null) throw damaged;
-        onUnreadable.accept(damaged);
+        unreadable.tolerate(damaged);
         return new Outcome.Refused(new Refusal.Rejected(
                 "ERR the stored data of this key is corrupt; the node's log says more"));
     }

@@ -189,4 +189,9 @@ public class ForwardingStorage implements Storage {
     public List<CorruptFile> verifyFiles(Runnable pause) {
         return real.verifyFiles(pause);
     }
+
+    @Override
+    public boolean hasDamagePassed() {
+        return real.hasDamagePassed();
+    }
 }

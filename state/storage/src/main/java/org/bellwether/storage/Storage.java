@@ -25,6 +25,12 @@ public interface Storage extends RowStorage, SnapshotStorage, AutoCloseable {
         return null;
     }
 
+    /// Whether this placeholder stands in for a file that the disk failed to read, and now reads.
+    /// This method blocks, and can be called on any thread.
+    default boolean hasDamagePassed() {
+        return false;
+    }
+
     /// Notes durably that the current state is damaged, so that the next start verifies it. The note
     /// goes with that state. A storage that verifies all rows at each start needs none. This method
     /// blocks, and can be called on any thread.

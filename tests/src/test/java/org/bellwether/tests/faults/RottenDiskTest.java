@@ -11,6 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.bellwether.cli.Typed;
@@ -18,6 +19,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.FaultyDisks;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ class RottenDiskTest {
     private static final int KEYS = 60;
     private static final int VALUE_BYTES = 500_000;
     private static final TestHttp HTTP = new TestHttp();
-    private final int port = Ports.row(2);
+    private final int port = Ports.row(4);
 
     @TempDir
     Path dir;
@@ -89,6 +91,44 @@ class RottenDiskTest {
             assertTrue(node.lines().stream().anyMatch(line -> line.contains("data is corrupt")
                     && line.contains("Corruption, ") && line.contains(".sst")), node::text);
         }
+    }
+
+    /// Both nodes start without their data, and neither can be the other's source.
+    @Test
+    @Tag("long")
+    void readErrorsOfSharedStorageEndWithoutAnOperator() throws Exception {
+        var disks = new FaultyDisks(dir);
+        try (var first = serve(disks, 0, "--new");
+                var second = serve(disks, 1, "--join", "127.0.0.1:" + port)) {
+            second.awaitLine("n2 has caught up");
+            Await.until("two voters", () -> first.text().contains("2 voters"));
+            assertEquals(201,
+                    HTTP.send(key(0).PUT(BodyPublishers.ofString(value(0)))).statusCode());
+            for (var node : List.of(second, first)) {
+                node.signal("TERM");
+                node.awaitExit();
+            }
+        }
+        var fault = disks.failReads();
+        try (var first = serve(disks, 0); var second = serve(disks, 1)) {
+            for (var node : List.of(first, second))
+                Await.until("a read error", () -> node.text().contains("Input/output error"));
+            Files.delete(fault);
+            for (var node : List.of(first, second))
+                assertEquals(Exit.HALTED, node.awaitExit(), node::text);
+        }
+        try (var first = serve(disks, 0); var _ = serve(disks, 1)) {
+            first.awaitLine("serving");
+            assertEquals(value(0), HTTP.send(key(0)).body());
+        }
+    }
+
+    private BellProcess serve(FaultyDisks disks, int node, String... options) {
+        var words = new ArrayList<>(List.of("serve", "--dir", dir.resolve("n" + node).toString(),
+                "--http", "127.0.0.1:" + (port + 2 * node), "--peer",
+                "127.0.0.1:" + (port + 2 * node + 1)));
+        words.addAll(List.of(options));
+        return BellProcess.startIn(disks.wrapper(), words.toArray(String[]::new));
     }
 
     private static void expectReason(BellProcess node, String... words) {

@@ -9,12 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Makes the fsyncs of a process fail or stall, with a small C library in front of libc.
+/// Makes the fsyncs of a process fail or stall, or the reads of its table files fail, with a small C library in front of libc.
 public final class FaultyDisks {
     private static final String SHIM = """
             #include <errno.h>
             #include <limits.h>
             #include <stdio.h>
+            #include <string.h>
             #include <sys/syscall.h>
             #include <unistd.h>
             static int has(const char *fault) {
@@ -27,6 +28,18 @@ public final class FaultyDisks {
                 if (!has("failure")) return syscall(call, fd);
                 errno = EIO;
                 return -1;
+            }
+            ssize_t pread64(int fd, void *into, size_t count, off_t at) {
+                char link[64], file[PATH_MAX] = "";
+                snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+                if (access(FLAGS "/unreadable", F_OK) || readlink(link, file, PATH_MAX - 1) < 0
+                        || !strstr(file, ".sst"))
+                    return syscall(SYS_pread64, fd, into, count, at);
+                errno = EIO;
+                return -1;
+            }
+            ssize_t pread(int fd, void *into, size_t count, off_t at) {
+                return pread64(fd, into, count, at);
             }
             int fdatasync(int fd) { return sync_with(SYS_fdatasync, fd); }
             int fsync(int fd) { return sync_with(SYS_fsync, fd); }
@@ -54,6 +67,11 @@ public final class FaultyDisks {
     /// Makes all further fsyncs of the process fail.
     public void fail(BellProcess process) throws IOException {
         Files.createFile(dir.resolve(process.pid() + ".failure"));
+    }
+
+    /// Makes all processes fail to read RocksDB's sorted files, until the returned file is deleted.
+    public Path failReads() throws IOException {
+        return Files.createFile(dir.resolve("unreadable"));
     }
 
     /// Blocks the fsyncs of the process while `meanwhile` runs.

@@ -138,7 +138,7 @@ public enum KillPoint {
             "the old log is set aside, but the tables are not"),
 
     REJOINED_ALL_MOVED(Scenario.REJOINING, Role.NEWCOMER,
-            "server.folder.SetAside.deleteIfSpaceIsShort", "",
+            "cli.serve.Joining.createFolder", "cli.serve.Replacement.run",
             "the old data is set aside, and the directory has neither log nor tables"),
 
     REJOINED_LOG_NOT_RENAMED(Scenario.REJOINING, Role.NEWCOMER,

@@ -85,6 +85,9 @@ final class ConfigCommand {
     }
 
     private Map<String, String> all(RespPortState server) {
+        // Without its data, a node would show the defaults, and keep a new value to itself.
+        if (server.node().store().node().appliedIndex() == 0)
+            throw new CommandError("LOADING this node has not received the cluster's settings yet");
         var all = new TreeMap<>(ENCODING_LIMITS);
         all.put("appendfsync", "always");
         all.put("appendonly", "yes");

@@ -3,10 +3,13 @@ package org.bellwether.node.checksums;
 import java.time.Duration;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
+import org.bellwether.machine.UnreadableRows;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogApplier;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.node.snapshots.SnapshotFetch;
 import org.bellwether.node.snapshots.SnapshotSource;
 import org.bellwether.raft.Position;
@@ -43,6 +46,9 @@ public final class TableRepair {
     /// over for this long.
     private static final int HANDOVER_HEARTBEATS = 50;
     private static final int RETRY_HEARTBEATS = 5;
+    /// Ten minutes at the default heartbeat.
+    private static final int RETRIES_WITHOUT_ROOM = 1_200;
+    private static final int CHECK_HEARTBEATS = 100;
     /// A dying disk must not keep the other nodes sending snapshots. After so many repairs, each
     /// waits twice as long as the one before, until a day has passed without damage.
     private static final int REPAIRS_WITHOUT_PAUSE = 3;
@@ -52,7 +58,9 @@ public final class TableRepair {
 
     private final NodeId self;
 
+    private final Loop loop;
     private final Storage storage;
+    private final UnreadableRows unreadable;
     private final WrongTablesArchive archive;
     private final LogApplier applier;
     private final BackgroundThread background;
@@ -71,7 +79,8 @@ public final class TableRepair {
     /// Whether the tables are older than what Raft has delivered, and catch up from the log.
     private boolean isReapplying;
     private boolean isArchiving;
-    private boolean hasRoom = true;
+    private int retriesWithoutRoom;
+    private int heartbeatsUntilCheck = CHECK_HEARTBEATS;
     private int heartbeatsUntilFetch;
     private int heartbeatsAsLeader;
     private int recentRepairs;
@@ -86,12 +95,14 @@ public final class TableRepair {
         void tablesReverted();
     }
 
-    public TableRepair(NodeId self, Storage storage, RepairParts parts,
+    public TableRepair(NodeId self, Loop loop, LocalState state, RepairParts parts,
             BackgroundThread background, NodeContext context, EventLog events, SnapshotFetch fetch,
             Owner owner) {
         this.self = self;
 
-        this.storage = storage;
+        this.loop = loop;
+        this.storage = state.storage();
+        this.unreadable = state.machine().unreadable();
         this.archive = parts.archive();
         this.applier = parts.applier();
         this.background = background;
@@ -104,8 +115,18 @@ public final class TableRepair {
     }
 
     /// Called once Raft runs.
-    public void start() {
+    public void start(Raft raft) {
         if (damage != null) addEvent(damage);
+        tolerateIfAlone(raft);
+    }
+
+    private void tolerateIfAlone(Raft raft) {
+        unreadable
+                .reportTo(!raft.membership().isVoter(self) || raft.membership().hasCopyBeside(self)
+                        ? null
+                        : failure -> loop
+                                .execute(() -> context
+                                        .guard(() -> damaged(TableDamage.badBlock(failure)))));
     }
 
     /// Returns why the node may not answer from its tables, or null if it may.
@@ -237,6 +258,8 @@ public final class TableRepair {
     }
 
     public void onHeartbeat(Raft raft, long nowNanos) {
+        tolerateIfAlone(raft);
+        if (lacksTables && !isReplaced) checkWhetherPassed();
         heartbeatsAsLeader = damage != null && raft.leads() ? heartbeatsAsLeader + 1 : 0;
         if (damage == null || fetch.isUnderWay() || isReapplying || isArchiving) return;
         if (isReplaced) {
@@ -248,13 +271,28 @@ public final class TableRepair {
         }
     }
 
-    /// An attempt without space would fill the disk, on which the node may still be serving.
+    /// An attempt without space would fill the disk, on which the node may still be serving. A node
+    /// without tables tries it now and then, because the snapshot may be smaller than its old files.
     private void fetchIfRoom() {
-        boolean hadRoom = hasRoom;
-        hasRoom = storage.hasRoomForCopy();
-        if (hasRoom)
-            fetch.repairFromAny();
-        else if (hadRoom) log.warn("the repair waits for disk space for a second copy of the data");
+        if (storage.hasRoomForCopy()) {
+            retriesWithoutRoom = 0;
+        } else {
+            boolean isDue = retriesWithoutRoom++ % RETRIES_WITHOUT_ROOM == 0;
+            if (isDue) log.warn("the repair needs disk space for a second copy of the data");
+            if (!isDue || !lacksTables) return;
+        }
+        fetch.repairFromAny();
+    }
+
+    /// Shared storage may have failed the reads of all nodes, so that none can be a source.
+    private void checkWhetherPassed() {
+        if (--heartbeatsUntilCheck > 0 || fetch.isReceiving()) return;
+        heartbeatsUntilCheck = Integer.MAX_VALUE;
+        background.build(storage::hasDamagePassed, hasPassed -> {
+            heartbeatsUntilCheck = CHECK_HEARTBEATS;
+            if (hasPassed && !isReplaced && lacksTables && !fetch.isReceiving())
+                context.fail(new StorageException("its disk had failed, and works again"));
+        }, context::fail);
     }
 
     private boolean isPausing(long nowNanos) {

@@ -137,6 +137,11 @@ public final class SnapshotFetch {
         return current != null;
     }
 
+    /// Whether a sender has begun to send.
+    public boolean isReceiving() {
+        return current != null && current.head != null;
+    }
+
     /// Begins, unless a fetch is running.
     public void begin(NodeId from) {
         begin(from, false);

@@ -41,6 +41,8 @@ public final class SnapshotSource {
     /// Limits the delay of one slice, however low the rate is: the receiver gives up on a silent
     /// sender.
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+    private static final Duration REST_MIN = Duration.ofSeconds(30);
+    private static final int REST_DOUBLINGS_MAX = 7;
 
     private final SnapshotStorage storage;
     private final Loop loop;
@@ -53,9 +55,10 @@ public final class SnapshotSource {
     private final Map<NodeId, CatchUpHold> holds = new TreeMap<>();
     /// The earliest time for the next slice of any transfer.
     private long nextSliceNanos;
-    /// Whether a transfer has met damage, as each further one would. Damage that other readers have
-    /// met may be in a part of the files that a snapshot does not need.
-    private boolean hasMetDamage;
+    /// Transfers in a row that have met damage, as the next one probably would. Damage that other
+    /// readers have met may be in a part of the files that a snapshot does not need.
+    private int damagedTransfers;
+    private long damagedNanos;
 
     /// The transfer to one peer.
     private final class OutgoingTransfer {
@@ -143,7 +146,7 @@ public final class SnapshotSource {
         if (before != null) close(before);
         var raft = context.raft();
         if (raft == null) return;
-        if (hasMetDamage || !context.tablesAreTrusted()) {
+        if (restsAfterDamage() || !context.tablesAreTrusted()) {
             // The receiver then asks another node at once.
             context.send(from, new PeerMessage.SnapshotGone(transfer));
             return;
@@ -163,6 +166,12 @@ public final class SnapshotSource {
         log.debug("sending a snapshot of {} keys at log position {} to {}", head.metadata().keys(),
                 head.position(), context.nameOf(from));
         context.send(from, sending.sent.getLast());
+    }
+
+    /// The failure may have been a passing one of the disk, so the rest ends.
+    private boolean restsAfterDamage() {
+        return damagedTransfers > 0 && loop.nanoTime() - damagedNanos < REST_MIN
+                .toNanos() << Math.min(damagedTransfers - 1, REST_DOUBLINGS_MAX);
     }
 
     private @Nullable String whyUnable(Raft raft) {
@@ -190,7 +199,8 @@ public final class SnapshotSource {
                 context.fail(failed);
                 return;
             }
-            hasMetDamage = true;
+            damagedTransfers++;
+            damagedNanos = loop.nanoTime();
             cancel(sending);
         });
     }
@@ -240,7 +250,7 @@ public final class SnapshotSource {
 
     /// Cancels all transfers, because their views may show damage that is repaired by now.
     public void tablesReplaced() {
-        hasMetDamage = false;
+        damagedTransfers = 0;
         List.copyOf(transfers.values()).forEach(this::cancel);
     }
 

@@ -122,7 +122,7 @@ public final class StateMaintenance {
         this.fetch = new SnapshotFetch(storage, loop, background, flusher, context,
                 new FetchOwner(),
                 platform.firstRequestId());
-        this.repair = new TableRepair(self, state.storage(), parts, background, context, events,
+        this.repair = new TableRepair(self, loop, state, parts, background, context, events,
                 fetch, new RepairOwner(callers));
         this.integrity = new PeerIntegrity(self, state.storage(), transport, context, repair);
         this.divergence = new Divergence(settings, loop, state, parts.quorum(), context, events,

@@ -3,11 +3,13 @@ package org.bellwether.node.waits;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.storage.StorageDamagedException;
 
 /// Counts the elements that waiting calls could take from this node's tables.
 record Supply(Machine machine) {
-    /// The count for a consumer group that does not exist. So all its calls are performed, and get their error.
-    private static final long GROUP_IS_GONE = Long.MAX_VALUE;
+    /// The count for a consumer group that does not exist, or a key that cannot be read. So all its
+    /// calls are performed, and get their error.
+    private static final long ALL_CALLS_FAIL = Long.MAX_VALUE;
 
     long count(Source source) {
         return count(source, machine.inspect(source.database()));
@@ -15,6 +17,15 @@ record Supply(Machine machine) {
 
     /// Counts in another state of the source's database.
     long count(Source source, CommandScope scope) {
+        try {
+            return countIn(scope, source);
+        } catch (StorageDamagedException damaged) {
+            machine.unreadable().tolerate(damaged);
+            return ALL_CALLS_FAIL;
+        }
+    }
+
+    private long countIn(CommandScope scope, Source source) {
         var group = source.group();
         if (group == null) {
             return scope.keys().type(source.key()) == source.type()
@@ -22,7 +33,7 @@ record Supply(Machine machine) {
                     : 0;
         }
         long count = machine.calls().undeliveredEntries(scope, source.key(), group);
-        return count < 0 ? GROUP_IS_GONE : count;
+        return count < 0 ? ALL_CALLS_FAIL : count;
     }
 
     boolean existsFor(WaitingCall call) {
@@ -33,7 +44,11 @@ record Supply(Machine machine) {
     }
 
     boolean hasType(Source source) {
-        return machine.inspect(source.database()).keys()
-                .type(source.key()) == source.type();
+        try {
+            return machine.inspect(source.database()).keys().type(source.key()) == source.type();
+        } catch (StorageDamagedException damaged) {
+            machine.unreadable().tolerate(damaged);
+            return true;
+        }
     }
 }

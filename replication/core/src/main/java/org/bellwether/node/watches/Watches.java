@@ -31,6 +31,8 @@ import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.TableDamage;
 import org.jspecify.annotations.Nullable;
 
 /// Answers each [ChangesRead] from the history in this node's tables (ADR 27).
@@ -168,8 +170,13 @@ public final class Watches {
             return false;
         for (; !waiting.isEmpty() && page < extent.nextPage(); page++) {
             if (history.readBytes() >= readBytesMax) return false;
-            for (var event : history.eventsOf(id, page))
-                waiting.takeFor(event.key(), this::wake);
+            try {
+                for (var event : history.eventsOf(id, page))
+                    waiting.takeFor(event.key(), this::wake);
+            } catch (StorageDamagedException damaged) {
+                // The watches that need this page meet the damage themselves.
+                return false;
+            }
         }
         return true;
     }
@@ -188,7 +195,7 @@ public final class Watches {
         var planner = machine.historyPlanner(context.now());
         var missing = planner.beginningFor(watcher.range, false);
         if (seen.records(watcher.range)) {
-            read(watcher);
+            readOrFail(watcher);
         } else if (missing == null) {
             answer(watcher, new Outcome.Refused(planner.refusal()));
         } else {
@@ -196,6 +203,16 @@ public final class Watches {
             beginning.add(watcher);
         }
         if (missing != null) begin(missing.keys(), watcher.range);
+    }
+
+    private void readOrFail(Watcher watcher) {
+        try {
+            read(watcher);
+        } catch (StorageDamagedException damaged) {
+            context.tablesDamaged(TableDamage.badBlock(damaged));
+            answer(watcher, new Outcome.Overloaded(Outcome.Busy.NOT_READY,
+                    "this node's copy of the history is corrupt"));
+        }
     }
 
     private void read(Watcher watcher) {

@@ -12,6 +12,7 @@ import org.bellwether.node.eviction.Eviction;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.StorageDamagedException;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the entries that an executing leader needs for itself: markers, removals of expired keys,
@@ -53,7 +54,13 @@ final class Housekeeping implements Eviction.LogEnd {
             return false;
         }
         var entry = executor.openOnLoop(stamp, TurnBudget.unlimited());
-        entry.removeDue(rowKeys);
+        try {
+            entry.removeDue(rowKeys);
+        } catch (StorageDamagedException damaged) {
+            parts.machine().unreadable().tolerate(damaged);
+            // The rows stay, but the entry's time makes their keys absent.
+            return !rowKeys.isEmpty() && appendRemoval(stamp, List.of());
+        }
         // Full storage may have no space for pieces.
         if (entry.needsPieces() && rowKeys.size() > 1)
             return appendRemoval(stamp, rowKeys.subList(0, rowKeys.size() / 2));
@@ -144,7 +151,12 @@ final class Housekeeping implements Eviction.LogEnd {
     @Override
     public void evict(Deque<StoredKey> chosen, long bytes) {
         var entry = executor.openOnLoop(stamp(), TurnBudget.unlimited());
-        entry.evict(chosen, layers().catalog().settings(), bytes);
+        try {
+            entry.evict(chosen, layers().catalog().settings(), bytes);
+        } catch (StorageDamagedException damaged) {
+            parts.machine().unreadable().tolerate(damaged);
+            return;
+        }
         if (entry.hasChanged() && space.fitsIntoLog(entry.bytes()))
             executor.appendEntry(entry, ExecutedWrites.NONE);
     }

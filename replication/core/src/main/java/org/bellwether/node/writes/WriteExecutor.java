@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -17,7 +16,6 @@ import org.bellwether.api.Sequence;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.WriteHost;
 import org.bellwether.machine.WriteLimits;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -39,7 +37,6 @@ import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
-import org.bellwether.storage.TableDamage;
 import org.bellwether.transport.Addressee;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.jspecify.annotations.Nullable;
@@ -231,16 +228,8 @@ final class WriteExecutor implements EntryMaker, Execution {
     }
 
     OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
-        return open(stamp, new LoopHost(log.layers(), budget)).get();
-    }
-
-    /// A write that meets damage stops this node, and the next leader executes it. Without other
-    /// nodes it is refused, so that the other keys stay available.
-    private Supplier<OpenEntry> open(Stamp stamp, WriteHost host) {
-        var opening = machine.open(log.layers(), stamp, limits(), host);
-        if (raft.membership().members().size() > 1) return opening;
-        return () -> opening.get().refusingUnreadable(damaged -> loop.execute(
-                () -> context.guard(() -> context.tablesDamaged(TableDamage.badBlock(damaged)))));
+        return machine.open(log.layers(), stamp, limits(), new LoopHost(log.layers(), budget))
+                .get();
     }
 
     private WriteLimits limits() {
@@ -384,7 +373,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     private void startThread(OffLoopWrite slow) {
         if (!slow.memory.mayStart(loop.nanoTime())) return;
         moveTo(new Running(slow));
-        slow.start(open(term.stamp(), slow),
+        slow.start(machine.open(log.layers(), term.stamp(), limits(), slow),
                 machine.calls(), context, loop.nanoTime());
         yieldLoop();
     }

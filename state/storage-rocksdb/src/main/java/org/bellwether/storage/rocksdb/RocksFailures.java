@@ -1,6 +1,8 @@
 package org.bellwether.storage.rocksdb;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.bellwether.disk.Disk.DiskFullException;
 import org.bellwether.disk.SystemError;
 import org.bellwether.storage.StorageBehindException;
@@ -13,7 +15,16 @@ import org.rocksdb.Status;
 
 /// Translates errors of RocksDB and of files into the exceptions of the storage contract.
 final class RocksFailures {
+    private static final Pattern FAILED_READ = Pattern
+            .compile("While pread offset \\d+ len \\d+: (.+\\.sst): ");
+
     private RocksFailures() {}
+
+    /// Returns the sorted file that the disk has failed to read, if that is what the message says.
+    static @Nullable Path unreadFileIn(String message) {
+        var failure = FAILED_READ.matcher(message);
+        return failure.find() ? Path.of(failure.group(1)) : null;
+    }
 
     static StorageException translate(String doing, RocksDBException failed) {
         if (isFull(failed))

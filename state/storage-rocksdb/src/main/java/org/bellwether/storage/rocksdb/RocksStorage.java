@@ -1,5 +1,8 @@
 package org.bellwether.storage.rocksdb;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +68,7 @@ public final class RocksStorage implements Storage {
     private final @Nullable TableDamage damageAtStart;
     /// The states beside a placeholder. Only used by the thread that flushes.
     private final List<Long> damagedStates = new ArrayList<>();
+    private long damagedBytes;
     /// The state that must never become the current one; 0 if there is none.
     private volatile long placeholderNumber;
     private volatile Database database;
@@ -129,6 +133,7 @@ public final class RocksStorage implements Storage {
                 folder.removeLeftovers();
             } else {
                 damagedStates.addAll(folder.removeUnfinished());
+                damagedBytes = damagedStates.stream().mapToLong(folder::bytesOf).max().orElse(0);
                 placeholderNumber = folder.createUnfinished();
             }
             opened = openActive();
@@ -309,6 +314,20 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
+    public boolean hasDamagePassed() {
+        var file = damageAtStart == null
+                ? null
+                : RocksFailures.unreadFileIn(damageAtStart.reason());
+        if (file == null) return false;
+        try (var in = Files.newInputStream(file)) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return true;
+        } catch (IOException stillFailing) {
+            return false;
+        }
+    }
+
+    @Override
     public void noteDamage(TableDamage damage) {
         DamageNote.write(currentState(), damage);
     }
@@ -386,7 +405,9 @@ public final class RocksStorage implements Storage {
 
     @Override
     public boolean hasRoomForCopy() {
-        return folder.path().toFile().getUsableSpace() > database.fileBytes();
+        return folder.path().toFile().getUsableSpace() > (database.number() == placeholderNumber
+                ? damagedBytes
+                : database.fileBytes());
     }
 
     /// Returns what RocksDB reports about itself, or null if the storage is closed. It can be called on any thread, and may

@@ -35,11 +35,13 @@ public record StoredState(CommitMetadata metadata, Bytes origin, @Nullable Table
             NativeLibrary.load(tables.path());
             found = readState(tables.state(tables.active()), config);
         }
-        if (found.damage == null || SORTED_FILE.matcher(found.damage.reason()).find()) return found;
-        var findings = Inspection.of(folder, config).findings();
-        return new StoredState(found.metadata, found.origin, findings.isEmpty()
-                ? null
-                : new TableDamage(TableDamage.Severity.WRONG_ROWS, findings.getFirst()));
+        var noted = found.damage;
+        if (noted == null || SORTED_FILE.matcher(noted.reason()).find()) return found;
+        var confirmed = Inspection.of(folder, config).findings().stream().findFirst()
+                .map(finding -> new TableDamage(SORTED_FILE.matcher(finding).find()
+                        ? noted.severity()
+                        : TableDamage.Severity.WRONG_ROWS, finding));
+        return new StoredState(found.metadata, found.origin, confirmed.orElse(null));
     }
 
     private static StoredState readState(Path state, RocksConfig config) {
@@ -55,9 +57,10 @@ public record StoredState(CommitMetadata metadata, Bytes origin, @Nullable Table
             for (var file : db.getLiveFilesMetaData()) {
                 var path = Path.of(file.path() + file.fileName());
                 requireSize(path, file.size());
-                if (noted != null && noted.reason().contains(file.fileName().substring(1))
-                        && isDamaged(path, options))
-                    confirmed = noted;
+                if (noted == null || !noted.reason().contains(file.fileName().substring(1)))
+                    continue;
+                var reason = findDamage(path, options);
+                if (reason != null) confirmed = new TableDamage(noted.severity(), reason);
             }
             var metadata = db.get(Rows.metadataKey());
             if (metadata == null) throw new StorageDamagedException("no metadata in " + state);
@@ -83,13 +86,13 @@ public record StoredState(CommitMetadata metadata, Bytes origin, @Nullable Table
         }
     }
 
-    private static boolean isDamaged(Path file, Options options) throws RocksDBException {
+    private static @Nullable String findDamage(Path file, Options options) throws RocksDBException {
         try (var reader = new SstFileReader(options)) {
             reader.open(file.toString());
             reader.verifyChecksum();
-            return false;
+            return null;
         } catch (RocksDBException failed) {
-            if (RocksFailures.isDamage(failed)) return true;
+            if (RocksFailures.isDamage(failed)) return file + ": " + failed.getMessage();
             throw failed;
         }
     }

@@ -2,12 +2,14 @@ package org.bellwether.storage.rocksdb;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -148,6 +150,12 @@ final class TablesFolder implements AutoCloseable {
 
     Path state(long number) {
         return folder.resolve("state-%020d".formatted(number));
+    }
+
+    /// Returns the size of a state's files.
+    long bytesOf(long number) {
+        var files = state(number).toFile().listFiles();
+        return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
     }
 
     /// Returns a number that was never used for a state.
