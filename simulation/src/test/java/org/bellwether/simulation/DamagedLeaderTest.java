@@ -73,6 +73,21 @@ class DamagedLeaderTest {
     }
 
     @Test
+    void aLeaderWithoutTablesHandsOverToABadBlock_ifThatIsAllThereIs() {
+        play(cluster -> {
+            cluster.drop((_, _, message) -> message instanceof PeerMessage.OfSnapshot);
+            int healthy = cluster.awaitLeader();
+            int flawed = damageBlock(cluster, cluster.after(healthy));
+            int empty = restartOnPlaceholder(cluster, third(healthy, flawed));
+            cluster.stop(healthy);
+            if (cluster.awaitLeaderBut(healthy) == flawed) cluster.handOver(flawed, empty);
+            cluster.expect("the node with the bad block leads",
+                    cluster.holdsWithin(3 * SECOND, cluster.node(flawed)::leads));
+            cluster.start(healthy);
+        });
+    }
+
+    @Test
     void twoNodesWithBadBlocksDoNotPassLeadershipBackAndForth() {
         play(cluster -> {
             int healthy = cluster.awaitLeader();

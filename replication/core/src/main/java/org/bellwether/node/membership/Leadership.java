@@ -116,7 +116,7 @@ public final class Leadership {
     }
 
     void handOverBeforeLosingVote(Raft raft) {
-        cluster.handovers().attempt(raft, SuccessorRanking.Demand.FIT, next -> log.info(
+        cluster.handovers().attempt(raft, SuccessorRanking.Demand.SOUND_TABLES, next -> log.info(
                 "transferring leadership to {}, because this node is to lose its vote", next));
     }
 

@@ -50,9 +50,10 @@ final class SuccessorRanking {
         SOUND,
         /// It is not known to have applied the committed entries. It may be rebuilding its tables.
         LAGGING,
-        /// It may have the same reason to hand over as this leader.
+        /// It applies entries, but has a bad block, or may have the same reason to hand over as this
+        /// leader.
         DOUBTFUL,
-        /// They are corrupt or missing, or differ from the majority's.
+        /// They are missing, corrupt and behind, or differ from the majority's.
         DAMAGED
     }
 
@@ -69,7 +70,7 @@ final class SuccessorRanking {
     enum Demand {
         /// For a leader that cannot execute writes: any voter that may be able to.
         PLAUSIBLE_TABLES,
-        /// The same, without a doubt.
+        /// The same, without a doubt. It also suits a leader that is to lose its vote.
         SOUND_TABLES,
         /// It can take over at once, is no standby, and has no known problem.
         FIT,

@@ -122,12 +122,13 @@ final class SuccessorSurvey {
     private Soundness tablesOf(NodeId voter, PeerReport report) {
         var divergence = maintenance.divergence();
         boolean hasPlaceholder = report.echoedRound() > 0 && report.appliedIndex() == 0;
-        if (hasDamagedTables(voter) || hasPlaceholder || divergence.differs(voter))
-            return Soundness.DAMAGED;
+        if (hasPlaceholder || divergence.differs(voter)) return Soundness.DAMAGED;
         // Over this leader's slow links, every voter seems to lag.
         boolean lags = report.appliedIndex() < commitIndexes.getFirst()
                 && !diagnosis.has(self, Symptom.SLOW_LINK);
-        if (lags || report.echoedRound() == 0) return Soundness.LAGGING;
+        boolean isUpToDate = !lags && report.echoedRound() > 0;
+        if (hasDamagedTables(voter)) return isUpToDate ? Soundness.DOUBTFUL : Soundness.DAMAGED;
+        if (!isUpToDate) return Soundness.LAGGING;
         // Two damaged nodes must not pass leadership back and forth, even if their cluster version
         // has no message that tells of damage.
         boolean isDoubtful = resigned.containsKey(voter)
