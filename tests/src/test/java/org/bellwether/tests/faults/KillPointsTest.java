@@ -192,6 +192,59 @@ class KillPointsTest {
         }
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(BadBlock.MetBy.class)
+    void nodeHealsAfterKillsAtEveryStepOfARepair(BadBlock.MetBy metBy) throws Exception {
+        try (var cluster = cluster(KEEP_LITTLE);
+                var traffic = new Traffic(cluster, SEED + 5, CLIENTS)) {
+            int victim = cluster.others(cluster.awaitLeader(cluster.nodes())).getFirst();
+            var ids = idsOf(cluster);
+            var points = Scenario.REPAIR.points();
+            mark(cluster, points.getFirst());
+            var block = new BadBlock(cluster, victim, metBy);
+            block.create();
+            for (var point : points) {
+                if (metBy == BadBlock.MetBy.READ && point.name().startsWith("PLACEHOLDER"))
+                    continue;
+                if (block.isReplaced()) {
+                    cluster.start(victim);
+                    expectHealthy(cluster, traffic, points.getFirst());
+                    block.create();
+                }
+                killDuringRepair(cluster, traffic, block, point);
+                block.expectDamagedOrCompleteTables(point);
+            }
+            block.startUntilHealed();
+            expectHealthy(cluster, traffic, points.getFirst());
+            block.expectAllValues();
+            assertEquals(ids, idsOf(cluster));
+            traffic.expectOneStory();
+        }
+    }
+
+    private static void killDuringRepair(TestCluster cluster, Traffic traffic, BadBlock block,
+            KillPoint point) throws IOException {
+        boolean reapplies = point == KillPoint.REAPPLYING_BEGINS || point == KillPoint.REAPPLYING;
+        // The earlier points come before the halt, or are on the way to it.
+        if (point.compareTo(KillPoint.DAMAGE_NOTE_NOT_SYNCED) > 0) block.haltIfDue();
+        try (var there = cluster.startArmed(block.node,
+                reapplies ? KillPoint.REPAIR_PART_STORED : point)) {
+            block.meetUntil(there);
+            if (reapplies) {
+                // Makes the snapshot older than the entries that the node has when it is complete.
+                traffic.awaitAcknowledged(SOME, cluster.others(block.node));
+                var begun = there.continueTo(KillPoint.REAPPLYING_BEGINS);
+                (point == KillPoint.REAPPLYING ? begun.continueTo(point) : begun).awaitThere();
+            }
+            cluster.kill(block.node);
+        }
+    }
+
+    private static List<String> idsOf(TestCluster cluster) throws IOException {
+        return cluster.status(1).members().stream().map(Row::id).sorted().toList();
+    }
+
     private static boolean hasMembers(TestCluster cluster, String... names) {
         try {
             return listed(cluster).equals(List.of(names));

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -55,10 +56,25 @@ public final class Debugger implements AutoCloseable {
     static Debugger arm(BellProcess process, KillPoint point) {
         int port = Integer.parseInt(
                 process.awaitLine(LISTENING).substring(LISTENING.length()).strip());
-        var debugger = new Debugger(attach(port), point, process);
-        debugger.arm();
-        Thread.ofPlatform().daemon().name("debugger").start(debugger::run);
+        return new Debugger(attach(port), point, process).start();
+    }
+
+    /// Resumes the process, which is at this point, and suspends it at the next one. Closing either
+    /// debugger closes both.
+    public Debugger continueTo(KillPoint next) {
+        awaitThere();
+        var requests = vm.eventRequestManager();
+        requests.deleteEventRequests(List.copyOf(requests.classPrepareRequests()));
+        requests.deleteAllBreakpoints();
+        var debugger = new Debugger(vm, next, process).start();
+        vm.resume();
         return debugger;
+    }
+
+    private Debugger start() {
+        arm();
+        Thread.ofPlatform().daemon().name("debugger").start(this::run);
+        return this;
     }
 
     private static VirtualMachine attach(int port) {

@@ -171,7 +171,48 @@ public enum KillPoint {
             "the restart of the log is stored, but all old segments still exist"),
 
     LOG_RESTART_NOT_FINISHED(Scenario.SNAPSHOT, Role.FOLLOWER, "log.LogBase.withoutRestart", "",
-            "the log is empty, but its restart is not marked as finished");
+            "the log is empty, but its restart is not marked as finished"),
+
+    DAMAGE_NOT_NOTED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.DamageNote.write", "",
+            "the node has met a bad block, but its disk has no note of that"),
+
+    DAMAGE_NOTE_NOT_RENAMED(Scenario.REPAIR, Role.FOLLOWER, "java.nio.file.Files.move",
+            "storage.rocksdb.DamageNote.write",
+            "the note of the damage is written, but not renamed"),
+
+    DAMAGE_NOTE_NOT_SYNCED(Scenario.REPAIR, Role.FOLLOWER, "disk.Folders.sync",
+            "storage.rocksdb.DamageNote.write",
+            "the note of the damage is renamed, but the folder is not synced"),
+
+    PLACEHOLDER_EMPTY(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.RocksStorage.openActive", "",
+            "the placeholder has a folder, but no database"),
+
+    PLACEHOLDER_CREATED(Scenario.REPAIR, Role.FOLLOWER, "node.checksums.TableRepair.start", "",
+            "the node runs on a placeholder, but has not asked for a snapshot"),
+
+    REPAIR_PART_STORED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.RocksRestore.put", "", 10,
+            "a part of the snapshot is stored beside the damaged tables"),
+
+    REPAIR_INGESTED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.Database.write",
+            "storage.rocksdb.Database.ingest",
+            "the new tables have their files, but not their commit metadata"),
+
+    REPAIR_INSTALLED(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.TablesFolder.activate",
+            "storage.rocksdb.RocksStorage.flush",
+            "the node uses the new tables, but a crash would restore the damaged ones"),
+
+    REPAIR_ACTIVE_NOTHING_DELETED(Scenario.REPAIR, Role.FOLLOWER,
+            "storage.rocksdb.RocksStorage.removeReplaced", "storage.rocksdb.RocksStorage.flush",
+            "the new tables are active, but the damaged ones are not deleted"),
+
+    REAPPLYING_BEGINS(Scenario.REPAIR, Role.FOLLOWER, "node.log.LogApplier.applyDelivered",
+            "node.checksums.TableRepair.installed",
+            "the new tables are older than the entries that Raft has delivered"),
+
+    /// Counted from [#REAPPLYING_BEGINS].
+    REAPPLYING(Scenario.REPAIR, Role.FOLLOWER, "storage.rocksdb.RocksStorage.commit",
+            "machine.keyspace.RowChanges.commitTo", 3,
+            "the new tables have a part of the entries after their snapshot");
 
     /// The action that leads a node to the point.
     public enum Scenario {
@@ -191,7 +232,9 @@ public enum KillPoint {
         /// The node has lost its ballot, and has `--rejoin`. Tested one after the other in the same folder.
         REJOINING,
         /// The node was down for too long, and gets a snapshot. Tested one after the other on the same node.
-        SNAPSHOT;
+        SNAPSHOT,
+        /// The node has a bad block, and replaces its tables. Tested one after the other on the same node.
+        REPAIR;
 
         public List<KillPoint> points() {
             return Arrays.stream(KillPoint.values()).filter(each -> each.scenario == this).toList();
@@ -234,7 +277,8 @@ public enum KillPoint {
     }
 
     private static String typeOf(String place) {
-        return PACKAGE + place.substring(0, place.lastIndexOf('.'));
+        var type = place.substring(0, place.lastIndexOf('.'));
+        return type.startsWith("java.") ? type : PACKAGE + type;
     }
 
     private static String methodOf(String place) {

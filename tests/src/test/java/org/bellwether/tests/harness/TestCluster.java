@@ -294,6 +294,11 @@ public final class TestCluster implements AutoCloseable {
         run(node, List.of()).awaitLine("serving");
     }
 
+    /// Starts a node that may exit before it serves.
+    public void launch(int node) {
+        run(node, List.of());
+    }
+
     /// Starts a node that a test has ended, and waits until it is ready for the next test.
     public void restart(int node) {
         start(node);
