@@ -45,8 +45,11 @@ final class Compaction {
         var names = segments.removeFirst(count);
         // The directory is not synced: if a file comes back after a crash, the base tells that it is
         // obsolete.
-        for (var name : names)
-            disk.delete(name);
+        var present = disk.names();
+        for (var name : names) {
+            // The scrub has a segment compacted if its file is missing.
+            if (present.contains(name)) disk.delete(name);
+        }
         return base;
     }
 

@@ -152,6 +152,18 @@ class ScrubTest {
     }
 
     @Test
+    void missingSegmentIsCompactedWithoutAHalt() throws Exception {
+        var config = scrubbing(1);
+        try (var server = LocalServers.startSingle(config)) {
+            put(server, "k", VALUE);
+            Files.delete(fileWithValue(1, "log-.*"));
+            awaitRepairs(server, 1);
+            put(server, "later", VALUE);
+        }
+        assertRestartsWithItsData(config, 1);
+    }
+
+    @Test
     void fileThatCannotBeRepairedIsReported_untilItIsBack() throws Exception {
         try (var server = LocalServers.startSingle(scrubbing(1))) {
             var ballot = nodes.folder(1).resolve("log/ballot");
