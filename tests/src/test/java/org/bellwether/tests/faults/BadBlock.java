@@ -122,7 +122,7 @@ final class BadBlock {
         assertEquals(tableFiles, list(file.getParent(), ".sst"), point::toString);
         var found = Typed.run(Exit.NO, "check", "--dir", dir);
         assertTrue(found.contains(file.getFileName().toString()), found);
-        // The damaged tables, the new ones and the placeholder. Each start removes what a kill has left.
+        // Damaged tables, new ones and the placeholder. Each start removes what a kill has left.
         if (point == KillPoint.REPAIR_PART_STORED || point == KillPoint.REPAIR_INSTALLED)
             assertEquals(metBy == MetBy.READ ? 2 : 3, states().size(), point::toString);
     }

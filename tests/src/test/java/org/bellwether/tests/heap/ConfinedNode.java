@@ -16,6 +16,7 @@ import org.bellwether.server.config.StorageKind;
 import org.bellwether.testing.SocketSetup;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.BellProgram;
+import org.bellwether.tests.harness.ControlGroup;
 import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
 

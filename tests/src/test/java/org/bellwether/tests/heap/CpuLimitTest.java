@@ -15,6 +15,7 @@ import org.bellwether.api.Address;
 import org.bellwether.disk.OnDisk;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.testing.Await;
+import org.bellwether.tests.harness.ControlGroup;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -15,6 +15,7 @@ import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.disk.OnDisk;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.ControlGroup;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

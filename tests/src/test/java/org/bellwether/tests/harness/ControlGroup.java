@@ -1,4 +1,4 @@
-package org.bellwether.tests.heap;
+package org.bellwether.tests.harness;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,12 +12,12 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Collectors;
 
 /// A cgroup of Linux with the limits of a container: memory without swap, and optionally CPU.
-final class ControlGroup implements AutoCloseable {
+public final class ControlGroup implements AutoCloseable {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
     /// The default of Linux and of Kubernetes.
     private static final long CPU_PERIOD_MICROS = 100_000;
 
-    final long limitBytes;
+    public final long limitBytes;
     private final String name;
     private final boolean isVersion1;
     private final Path dir;
@@ -25,7 +25,7 @@ final class ControlGroup implements AutoCloseable {
     private final Set<Path> dirs = new CopyOnWriteArraySet<>();
 
     /// Skips the test if this process may not create one.
-    ControlGroup(String name, long limitBytes) throws IOException {
+    public ControlGroup(String name, long limitBytes) throws IOException {
         assumeTrue(Files.isDirectory(ROOT), "needs the cgroups of Linux");
         this.name = "bellwether-" + ProcessHandle.current().pid() + "-" + name;
         this.limitBytes = limitBytes;
@@ -35,6 +35,11 @@ final class ControlGroup implements AutoCloseable {
                 "" + limitBytes);
         Files.writeString(dir.resolve(isVersion1 ? "memory.swappiness" : "memory.swap.max"), "0");
         Runtime.getRuntime().addShutdownHook(new Thread(this::removeIfLeft));
+    }
+
+    /// Whether this process may create one.
+    public static boolean isAvailable() throws IOException {
+        return Files.isDirectory(ROOT) && Files.isWritable(parentOf("memory"));
     }
 
     private static Path parentOf(String controller) throws IOException {
@@ -53,7 +58,7 @@ final class ControlGroup implements AutoCloseable {
     }
 
     /// The first call must precede [#prefix]. Skips the test if the kernel has no such limit.
-    void limitCpu(double cores) throws IOException {
+    public void limitCpu(double cores) throws IOException {
         var quota = directoryOf("cpu").resolve(isVersion1 ? "cpu.cfs_quota_us" : "cpu.max");
         assumeTrue(Files.exists(quota), "needs cgroups with a CPU limit");
         Files.writeString(quota, "" + Math.round(cores * CPU_PERIOD_MICROS));
@@ -79,14 +84,14 @@ final class ControlGroup implements AutoCloseable {
     /// Returns the words before a command that runs in this group, with the environment of
     /// `./bell`. As a session of its own, it gets an equal share of the CPU, however many threads
     /// the others have.
-    List<String> prefix() {
+    public List<String> prefix() {
         var enter = dirs.stream().map(each -> "echo $$ >'" + each + "/cgroup.procs'; ")
                 .collect(Collectors.joining());
         return List.of("setsid", "bash", "-ec", enter + ". ../build/jvm.sh; exec \"$@\"", name);
     }
 
     /// Returns the memory that the kernel cannot take back, so without cached files.
-    long anonymousBytes() throws IOException {
+    public long anonymousBytes() throws IOException {
         var label = isVersion1 ? "rss " : "anon ";
         return Files.readAllLines(dir.resolve("memory.stat")).stream()
                 .filter(line -> line.startsWith(label))

@@ -1,0 +1,5 @@
+/// An installed cluster whose files are damaged while it runs a job queue.
+@NullMarked
+package org.bellwether.tests.healing;
+
+import org.jspecify.annotations.NullMarked;
