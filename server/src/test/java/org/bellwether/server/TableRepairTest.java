@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -78,7 +79,7 @@ class TableRepairTest {
             tables -> Files.delete(largest(tables, "CURRENT")),
             tables -> flipBit(tables.resolve("active")),
             tables -> Files.delete(tables.resolve("active")),
-            tables -> Folders.delete(largest(tables, "CURRENT").getParent()));
+            tables -> Folders.delete(Objects.requireNonNull(largest(tables, "CURRENT").getParent())));
 
     @AfterEach
     void stopAll() {

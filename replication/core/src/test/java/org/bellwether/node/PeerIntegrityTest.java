@@ -30,7 +30,7 @@ class PeerIntegrityTest {
 
     private static <T> T ask(RunningNode node, Function<PeerIntegrity, T> question) {
         return CompletableFuture
-                .supplyAsync(() -> question.apply(node.node.integrity()), node.loop::execute)
+                .supplyAsync(() -> question.apply(node.node.integrity()), node.loop)
                 .join();
     }
 

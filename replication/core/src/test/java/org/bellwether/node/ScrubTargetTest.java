@@ -24,7 +24,7 @@ class ScrubTargetTest {
 
     private static <T> T ask(RunningNode node, Function<ScrubTarget, T> question) {
         return CompletableFuture
-                .supplyAsync(() -> question.apply(node.node.scrubTarget()), node.loop::execute)
+                .supplyAsync(() -> question.apply(node.node.scrubTarget()), node.loop)
                 .join();
     }
 

@@ -121,7 +121,7 @@ final class RandomMessages {
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.JobsRecorded(List.of(random.nextLong())));
         all.add(new PeerMessage.Integrity(new NodeIntegrity(
-                NodeIntegrity.TableState.values()[random.nextInt(3)], new ScrubStatus(
+                List.of(NodeIntegrity.TableState.values()).get(random.nextInt(3)), new ScrubStatus(
                         random.nextBoolean(), random.nextBoolean(), natural(), natural(),
                         natural()))));
         all.add(new PeerMessage.Stopping());

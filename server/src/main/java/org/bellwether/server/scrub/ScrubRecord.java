@@ -29,8 +29,14 @@ record ScrubRecord(long sinceMillis, long passMillis, int stagesDone, long repai
     private static final Instant EARLIEST = Instant.parse("2020-01-01T00:00:00Z");
     private static final Duration CLOCK_ERROR_MAX = Duration.ofHours(1);
     private static final Pattern CONTENT = Pattern
-            .compile("since (\\d{1,18})\npass (\\d{1,18})\nstages (\\d)\n"
-                    + "repairs (\\d{1,18})\nrepair (\\d{1,18})\n.*\n");
+            .compile("""
+                    since (\\d{1,18})
+                    pass (\\d{1,18})
+                    stages (\\d)
+                    repairs (\\d{1,18})
+                    repair (\\d{1,18})
+                    .*
+                    """);
 
     /// Returns [#NONE] if the file is missing or corrupt. Times that cannot be true count as never.
     static ScrubRecord read(Path dir, long nowMillis) {

@@ -1,6 +1,7 @@
 package org.bellwether.storage;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
@@ -30,7 +31,7 @@ public final class KeyRangeSet {
     }
 
     private static boolean reaches(KeyRange range, Bytes key) {
-        return range.contains(key) || key.equals(range.to());
+        return range.contains(key) || Objects.equals(key, range.to());
     }
 
     private static KeyRange span(KeyRange first, KeyRange second) {

@@ -2,16 +2,17 @@ package org.bellwether.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
-import java.nio.channels.Channels;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the intact blocks of a file in the [TableFormat].
@@ -74,7 +75,7 @@ public final class ReadableTableFile implements ReadableRows {
     }
 
     /// Returns null unless the block has rows, and all come at or after a key.
-    private static @Nullable TreeMap<Bytes, Versioned> decode(byte[] block, Bytes from) {
+    private static @Nullable NavigableMap<Bytes, Versioned> decode(byte[] block, Bytes from) {
         var rows = new TreeMap<Bytes, Versioned>();
         var decoder = new SliceDecoder((key, row) -> rows.put(key, row) == null);
         try {

@@ -169,7 +169,7 @@ final class FileStack implements ReadableRows {
                             options, gaps);
                 } else {
                     var key = keyOf(open.element());
-                    if (!key.equals(last)) candidates.accept(key, open.element());
+                    if (!Objects.equals(key, last)) candidates.accept(key, open.element());
                     last = key;
                     cursor = open.remove();
                     cursor.next();

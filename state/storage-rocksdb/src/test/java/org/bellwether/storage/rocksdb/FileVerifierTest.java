@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init")
 class FileVerifierTest {
-    private static final Runnable NO_PAUSE = () -> {};
+    
 
     @TempDir(factory = OnDisk.class)
     Path folder;
@@ -95,12 +95,12 @@ class FileVerifierTest {
         var file = largest(name);
         for (long at = 0; at < Files.size(file); at += step) {
             flip(file, at);
-            var found = storage.verifyFiles(NO_PAUSE);
+            var found = storage.verifyFiles(() -> {});
             assertEquals(1, found.size(), "offset " + at + " of " + Files.size(file));
             assertTrue(found.getFirst().reason().contains(file.toString()), found::toString);
             flip(file, at);
         }
-        assertEquals(List.of(), storage.verifyFiles(NO_PAUSE));
+        assertEquals(List.of(), storage.verifyFiles(() -> {}));
     }
 
     @ParameterizedTest
@@ -110,10 +110,10 @@ class FileVerifierTest {
         try (var open = new RandomAccessFile(file.toFile(), "rw")) {
             open.setLength(open.length() - 1);
         }
-        assertEquals(1, storage.verifyFiles(NO_PAUSE).size());
+        assertEquals(1, storage.verifyFiles(() -> {}).size());
         Files.delete(file);
         assertEquals(List.of(new CorruptFile(file + ": it is missing", name.equals("active"))),
-                storage.verifyFiles(NO_PAUSE));
+                storage.verifyFiles(() -> {}));
     }
 
     @Test
@@ -138,11 +138,11 @@ class FileVerifierTest {
         var file = largest(".sst");
         assumeTrue(
                 Files.exists(Path.of("/proc/thread-self/io")) && UncachedFile.bypassesCache(file));
-        storage.verifyFiles(NO_PAUSE);
+        storage.verifyFiles(() -> {});
         int size = Files.readAllBytes(file).length;
         long before = bytesFromDevices();
 
-        storage.verifyFiles(NO_PAUSE);
+        storage.verifyFiles(() -> {});
 
         assertTrue(bytesFromDevices() - before >= size + 3L * Disk.BLOCK_BYTES);
     }
@@ -160,7 +160,7 @@ class FileVerifierTest {
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (var view = storage.view()) {
             long before = threads.getCurrentThreadAllocatedBytes();
-            assertEquals(view.metadata().checksum(), view.sumRows(NO_PAUSE));
+            assertEquals(view.metadata().checksum(), view.sumRows(() -> {}));
             assertTrue(threads.getCurrentThreadAllocatedBytes() - before < valueBytes);
         }
     }
