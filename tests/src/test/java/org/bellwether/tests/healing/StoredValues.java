@@ -14,14 +14,16 @@ import redis.clients.jedis.Jedis;
 record StoredValues(long bytes) {
     private static final int VALUE_BYTES = 32 << 10;
     private static final int END_BYTES = 64;
-    private static final int ORIGINALS = 32;
+    /// They fill several segments of the log, in which a copy takes little space.
+    private static final int ORIGINALS = 384;
+    private static final int PIPELINED = 32;
 
     void write(Jedis redis) {
         for (int number = 0; number < ORIGINALS; number++)
             redis.set(key(number), value(number));
-        for (int first = ORIGINALS; first < bytes / VALUE_BYTES; first += ORIGINALS) {
+        for (int first = ORIGINALS; first < bytes / VALUE_BYTES; first += PIPELINED) {
             var pipeline = redis.pipelined();
-            var replies = IntStream.range(first, first + ORIGINALS)
+            var replies = IntStream.range(first, first + PIPELINED)
                     .mapToObj(number -> pipeline.copy(key(number % ORIGINALS), key(number), true))
                     .toList();
             pipeline.sync();
@@ -33,13 +35,13 @@ record StoredValues(long bytes) {
         var ends = IntStream.range(0, ORIGINALS).mapToObj(StoredValues::value)
                 .map(value -> Arrays.copyOfRange(value, VALUE_BYTES - END_BYTES, VALUE_BYTES))
                 .toList();
-        for (int first = 0; first < bytes / VALUE_BYTES; first += ORIGINALS) {
+        for (int first = 0; first < bytes / VALUE_BYTES; first += PIPELINED) {
             var pipeline = redis.pipelined();
-            var replies = IntStream.range(first, first + ORIGINALS)
+            var replies = IntStream.range(first, first + PIPELINED)
                     .mapToObj(number -> pipeline.getrange(key(number), -END_BYTES, -1)).toList();
             pipeline.sync();
-            for (int i = 0; i < ORIGINALS; i++)
-                assertArrayEquals(ends.get(i), replies.get(i).get());
+            for (int i = 0; i < PIPELINED; i++)
+                assertArrayEquals(ends.get((first + i) % ORIGINALS), replies.get(i).get());
         }
     }
 
