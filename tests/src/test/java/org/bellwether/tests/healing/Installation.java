@@ -177,7 +177,7 @@ final class Installation implements AutoCloseable {
     void verifyAndCheck() {
         Typed.run(Exit.OK, "verify", "--node", nodes.getFirst().http.toString(), "--ca",
                 dir.resolve("ca.pem").toString(), "--user", "admin", "--password-file",
-                dir.resolve("password").toString(), "--timeout", "120s");
+                dir.resolve("password").toString(), "--timeout", "60s");
         nodes.forEach(NodeService::stop);
         for (var node : nodes) {
             Typed.run(Exit.OK, "check", "--dir", node.dir.toString());
