@@ -79,6 +79,8 @@ class DamagedLeaderTest {
             int healthy = cluster.awaitLeader();
             int flawed = damageBlock(cluster, cluster.after(healthy));
             int empty = restartOnPlaceholder(cluster, third(healthy, flawed));
+            // Until the restarted node has heard of the bad block.
+            cluster.pass(6 * SECOND);
             cluster.stop(healthy);
             if (cluster.awaitLeaderBut(healthy) == flawed) cluster.handOver(flawed, empty);
             cluster.expect("the node with the bad block leads",

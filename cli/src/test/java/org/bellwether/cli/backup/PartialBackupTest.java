@@ -172,6 +172,17 @@ class PartialBackupTest {
     }
 
     @Test
+    void anUnreadableEndOfTheLogIsNeverCalledComplete() throws Exception {
+        var node = new CorruptNode(root, StorageKind.ROCKSDB);
+        node.serve(node.dir, client -> client.call("SET", "last", "needle"));
+        flipAt(filesIn(node.dir, "log-.*").getLast(), "needle");
+
+        var report = Typed.run(Exit.NO, "backup", root + "/b", "--dir", node.dir.toString(),
+                "--partial");
+        assertFalse(report.contains("has all of the node's data"), report);
+    }
+
+    @Test
     void rowsThatDoNotMatchTheirChecksumAreSaved_withAWarning() throws Exception {
         var node = new CorruptNode(root, StorageKind.ROCKSDB);
         try (var tables = Tables.open(node.dir, StorageKind.ROCKSDB)) {

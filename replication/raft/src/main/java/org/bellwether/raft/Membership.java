@@ -327,11 +327,7 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
         return in.bool() ? readAddress(in) : null;
     }
 
-    /// Whether a member other than this one may have the data. A learner that is due for a vote has
-    /// never caught up.
-    public boolean hasCopyBeside(NodeId self) {
-        boolean isVoteFree = voters().size() < votersTarget;
-        return members.stream().anyMatch(member -> !member.id().equals(self)
-                && (member.voter() || member.placement().isStandby() || !isVoteFree));
+    public boolean isSoleVoter(NodeId id) {
+        return voters().equals(List.of(id));
     }
 }

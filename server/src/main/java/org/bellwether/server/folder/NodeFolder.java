@@ -82,11 +82,11 @@ public final class NodeFolder implements AutoCloseable {
         this.formerAddresses = formerAddresses(history, self());
         TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
 
-        boolean hasPeers = latestMembership.hasCopyBeside(identity.node());
-
-        this.tables = new TablesAtStart(config, recovered, hasPeers).open();
+        this.tables = new TablesAtStart(config, recovered, latestMembership, identity.node())
+                .open();
         this.disk = newThread("disk");
         this.background = newThread("background");
+
     }
 
     /// Returns where other nodes have reached this one, the last ones first, if the log still knows.

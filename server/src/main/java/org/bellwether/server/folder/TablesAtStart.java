@@ -3,11 +3,13 @@ package org.bellwether.server.folder;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.NodeId;
 import org.bellwether.disk.Disk;
 import org.bellwether.log.Recovered;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.node.log.LogReplay;
 import org.bellwether.node.log.MismatchedTablesException;
+import org.bellwether.raft.Membership;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.storage.MemoryStorage;
@@ -29,8 +31,8 @@ import org.bellwether.storage.rocksdb.StoredState;
 ///
 /// A node on a [placeholder][Storage#damageAtStart] fetches new tables from another node.
 ///
-/// @param hasPeers whether another member may have the data
-record TablesAtStart(ServerConfig config, Recovered log, boolean hasPeers) {
+/// The only voter counts as alone in the second case, because its learners may never have caught up.
+record TablesAtStart(ServerConfig config, Recovered log, Membership membership, NodeId self) {
 
     Tables open() throws StartException {
         try {
@@ -49,6 +51,10 @@ record TablesAtStart(ServerConfig config, Recovered log, boolean hasPeers) {
         }
     }
 
+    private boolean hasPeers() {
+        return membership.members().stream().anyMatch(member -> !member.id().equals(self));
+    }
+
     private Path folder() {
         return config.dir().resolve(Tables.FOLDER);
     }
@@ -60,10 +66,10 @@ record TablesAtStart(ServerConfig config, Recovered log, boolean hasPeers) {
                 case MEMORY -> Tables.inMemory(folder(), this::load);
             };
         } catch (StorageDamagedException damaged) {
-            if (!hasPeers) throw damaged;
+            if (!hasPeers()) throw damaged;
             return placeholder(TableDamage.unusable(damaged));
         } catch (MismatchedTablesException mismatch) {
-            if (!hasPeers || !mismatch.areBehind()) throw mismatch;
+            if (!hasPeers() || !mismatch.areBehind()) throw mismatch;
             return placeholder(new TableDamage(Severity.UNUSABLE,
                     "the storage engine has lost entries that the log has compacted"));
         }
@@ -73,11 +79,10 @@ record TablesAtStart(ServerConfig config, Recovered log, boolean hasPeers) {
         var stored = StoredState.read(folder(), config.rocksDb());
         LogReplay.requireMatch(log, stored.metadata().appliedIndex(), stored.origin());
         var damage = stored.damage();
-        if (damage != null && !hasPeers) {
-            if (damage.severity() == Severity.WRONG_ROWS)
-                throw new StorageDamagedException("the data is corrupt: " + damage.reason());
+        if (damage != null && damage.severity() == Severity.WRONG_ROWS)
+            throw new StorageDamagedException("the data is corrupt: " + damage.reason());
+        if (damage != null && membership.isSoleVoter(self))
             damage = new TableDamage(Severity.BAD_BLOCK, damage.reason());
-        }
         return new Tables(RocksStorage.open(folder(), config.rocksDb(), damage), null);
     }
 

@@ -34,7 +34,12 @@ public final class FolderCheck {
 
     /// @param summary  describes the node
     /// @param findings all damage, with file and offset; empty if there is none
-    public record Report(String summary, List<String> findings) {}
+    /// @param hasTornTail whether the log ends in unreadable bytes, as it may after a power failure
+    public record Report(String summary, List<String> findings, boolean hasTornTail) {
+        Report(String summary, List<String> findings) {
+            this(summary, findings, false);
+        }
+    }
 
     /// @param applied index of the last entry that the tables contain
     /// @param origin  describes the snapshot from which the tables were installed; empty if there
@@ -100,7 +105,7 @@ public final class FolderCheck {
                 "node %s of cluster %s; %s; %s%s%s"
                         .formatted(log.identity().node(), log.identity().cluster(), describeLog(),
                                 tables.what(), joinRecord(), describeRest()),
-                List.copyOf(findings));
+                List.copyOf(findings), log.torn() != null);
     }
 
     /// The end of a damaged log is unknown.

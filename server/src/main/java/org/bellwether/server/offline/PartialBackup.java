@@ -101,12 +101,17 @@ public final class PartialBackup {
             if (!Files.isDirectory(dir.resolve(Tables.FOLDER)))
                 throw new StartException("there is no node in " + dir);
         }
-        var findings = hasLog ? FolderCheck.run(dir).findings() : List.of("log/: it is missing");
+        var check = hasLog ? FolderCheck.run(dir) : null;
+        var findings = check == null ? List.of("log/: it is missing") : check.findings();
         try (var part = AtomicFile.createOutput(file);
                 var scratch = new ScratchFolder(file);
                 var logFolder = DataFolder.open(hasLog ? dir : scratch.path())) {
             findings.forEach(report::corruption);
             var backup = new PartialBackup(dir, logFolder, report);
+            if (check != null && check.hasTornTail()) {
+                backup.lose("the end of the log is unreadable. That is normal after a power"
+                        + " failure; otherwise the last writes may be lost");
+            }
             backup.write(scratch.path(), part, findings.stream()
                     .anyMatch(finding -> finding.startsWith("log/")
                             && !finding.startsWith("log/base")));
@@ -255,8 +260,9 @@ public final class PartialBackup {
         }
         losses.forEach(loss -> lose(switch (loss) {
             case SETTINGS ->
-                "the cluster settings may be lost or outdated, and the effect of SWAPDB"
-                        + " or FLUSHDB may be undone; check `bell settings` after the restore";
+                "the cluster settings may be lost or outdated; check `bell settings`"
+                        + " after the restore";
+            case DATABASES -> "the effect of SWAPDB or FLUSHDB may be undone";
             case DATABASE_NUMBERS -> "keys that were written after a FLUSHDB may be in another"
                     + " database";
             case SCRIPTS -> "loaded scripts and functions may be lost; load them again";
@@ -272,7 +278,7 @@ public final class PartialBackup {
         if (reached < survey.end()) {
             lose("the writes of log entries %d to %d are lost".formatted(reached + 1,
                     survey.end()));
-        } else if (isLogCorrupt) {
+        } else if (isLogCorrupt || reached > survey.end()) {
             lose("the log is corrupt, so writes after its entry " + reached
                     + ", and changes of users, may be lost");
         }
@@ -281,6 +287,7 @@ public final class PartialBackup {
     /// Returns the newest membership that can be read. It has the users and the CA.
     private Entry membership(@Nullable SnapshotHead origin, @Nullable ClusterId owner) {
         var inLog = survey.membership();
+        if (origin != null && inLog == null) lose("changes of users and scripts may be lost");
         if (origin != null && (inLog == null || origin.membership().index() > inLog.index()))
             return origin.membership();
         if (inLog != null) return inLog;

@@ -44,6 +44,7 @@ class LostRowsTest {
     private static final int LATER_ENTRIES = 60;
     /// With these, the report says that keys of unknown names may be wrong.
     private static final Set<RowRepair.Loss> OF_ANY_KEY = EnumSet.of(RowRepair.Loss.SETTINGS,
+            RowRepair.Loss.DATABASES,
             RowRepair.Loss.KEPT_POPS, RowRepair.Loss.LARGE_WRITE, RowRepair.Loss.DATABASE_NUMBERS);
 
     private final Random random = new Random(1);

@@ -400,6 +400,7 @@ public final class Machine implements ChangeFeed {
     /// Tells the followers that the tables were replaced.
     public void tablesReplaced() {
         rangeIndex.clear();
+        unreadable.tablesReplaced();
         removals = new RecentRemovals(revision());
         totals.tablesReplaced();
         writtenRows.forEach(WrittenRows::forget);

@@ -1,6 +1,7 @@
 package org.bellwether.node.checksums;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.UnreadableRows;
@@ -121,12 +122,9 @@ public final class TableRepair {
     }
 
     private void tolerateIfAlone(Raft raft) {
-        unreadable
-                .reportTo(!raft.membership().isVoter(self) || raft.membership().hasCopyBeside(self)
-                        ? null
-                        : failure -> loop
-                                .execute(() -> context
-                                        .guard(() -> damaged(TableDamage.badBlock(failure)))));
+        Consumer<StorageDamagedException> report = failure -> loop
+                .execute(() -> context.guard(() -> damaged(TableDamage.badBlock(failure))));
+        unreadable.reportTo(raft.membership().isSoleVoter(self) ? report : null);
     }
 
     /// Returns why the node may not answer from its tables, or null if it may.
@@ -265,7 +263,7 @@ public final class TableRepair {
         if (isReplaced) {
             damageRepaired(nowNanos);
         } else if (--heartbeatsUntilFetch <= 0 && !isPausing(nowNanos)
-                && (!raft.leads() || heartbeatsAsLeader > HANDOVER_HEARTBEATS || lacksTables)) {
+                && !awaitsHandover(raft)) {
             heartbeatsUntilFetch = RETRY_HEARTBEATS;
             fetchIfRoom();
         }
@@ -293,6 +291,11 @@ public final class TableRepair {
             if (hasPassed && !isReplaced && lacksTables && !fetch.isReceiving())
                 context.fail(new StorageException("its disk had failed, and works again"));
         }, context::fail);
+    }
+
+    private boolean awaitsHandover(Raft raft) {
+        return raft.leads() && heartbeatsAsLeader <= HANDOVER_HEARTBEATS && !lacksTables
+                && !raft.membership().isSoleVoter(self);
     }
 
     private boolean isPausing(long nowNanos) {

@@ -195,7 +195,8 @@ public final class Eviction {
         var layers = log.layers();
         var now = log.stamp();
         var clocks = layers.catalog().expiryClocks(now);
-        var rowKeys = new ArrayList<>(layers.expiredKeys(clocks, Limits.DUE_KEYS_MAX));
+        var unreadable = state.machine().unreadable();
+        var rowKeys = new ArrayList<>(unreadable.expiredKeys(layers, clocks, Limits.DUE_KEYS_MAX));
         if (hasFlushedRows(layers)) {
             // That search reads the tables, so it is in vain while they are behind.
             if (state.storage().appliedIndex() == log.index()) flushedKeys.skipPause();
@@ -203,7 +204,7 @@ public final class Eviction {
         }
         if (!rowKeys.isEmpty() || layers.catalog().hasGarbage()) log.remove(now, rowKeys);
         return log.isOpen() && !layers.catalog().hasGarbage() && !hasFlushedRows(layers)
-                && (rowKeys.isEmpty() || layers.expiredKeys(clocks, 1).isEmpty());
+                && (rowKeys.isEmpty() || unreadable.expiredKeys(layers, clocks, 1).isEmpty());
     }
 
     private static boolean hasFlushedRows(Layers layers) {

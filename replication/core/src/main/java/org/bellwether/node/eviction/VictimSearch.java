@@ -21,6 +21,7 @@ import org.bellwether.machine.views.KeyWalk;
 import org.bellwether.machine.views.StoredKey;
 import org.bellwether.node.background.BackgroundThread;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.storage.StorageDamagedException;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the keys that a leader evicts next (ADR 23).
@@ -114,8 +115,13 @@ final class VictimSearch {
         // The walk's view may have shown a key that was deleted or changed by then.
         for (var key : offered.subList(0, offered.size() - chosen.size())) {
             var rowKey = rowKeyOf(catalog, key);
-            if (known.covers(rowKey))
+            if (!known.covers(rowKey)) continue;
+            try {
                 known.set(rowKey, allowed(StoredKey.ofRow(catalog, layers, rowKey)));
+            } catch (StorageDamagedException damaged) {
+                // The eviction has met it first, and was allowed to go on.
+                known.set(rowKey, null);
+            }
         }
     }
 

@@ -230,6 +230,7 @@ public final class SnapshotSource {
         sending.bytes += slice.bytes().length;
         sending.hold.sent(slice.bytes().length);
         if (slice.isLast()) {
+            damagedTransfers = 0;
             log.debug("sent a snapshot of {} bytes to {} in {} ms", sending.bytes,
                     context.nameOf(sending.to),
                     (loop.nanoTime() - sending.startedNanos) / 1_000_000);

@@ -22,7 +22,6 @@ import org.bellwether.raft.Raft;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -150,7 +149,8 @@ public final class ClusterTime {
         }
         var now = stamp();
         var applied = storage.metadata().stamp();
-        var expired = expiredKeys(machine.catalog().expiryClocks(latest(now, applied)),
+        var expired = machine.unreadable().expiredKeys(storage,
+                machine.catalog().expiryClocks(latest(now, applied)),
                 Limits.DUE_KEYS_MAX);
         if (machine.catalog().flushedKeys(keys) > 0) {
             expired = new ArrayList<>(expired);
@@ -170,16 +170,8 @@ public final class ClusterTime {
                 now.hasDate() ? now.dateMillis() + time.toMillis() : 0);
         var catalog = machine.catalog();
         return catalog.flushedKeys(storage.metadata().keys()) > 0
-                || !expiredKeys(catalog.expiryClocks(then), 1).isEmpty();
-    }
-
-    private List<Bytes> expiredKeys(Stamp now, int keysMax) {
-        try {
-            return storage.expiredKeys(now, keysMax);
-        } catch (StorageDamagedException damaged) {
-            machine.unreadable().tolerate(damaged);
-            return List.of();
-        }
+                || !machine.unreadable().expiredKeys(storage, catalog.expiryClocks(then), 1)
+                        .isEmpty();
     }
 
     /// If the date goes back, all rows must go that have expired before.

@@ -58,14 +58,22 @@ final class Housekeeping implements Eviction.LogEnd {
             entry.removeDue(rowKeys);
         } catch (StorageDamagedException damaged) {
             parts.machine().unreadable().tolerate(damaged);
-            // The rows stay, but the entry's time makes their keys absent.
-            return !rowKeys.isEmpty() && appendRemoval(stamp, List.of());
+            return removeAround(stamp, rowKeys, damaged);
         }
         // Full storage may have no space for pieces.
         if (entry.needsPieces() && rowKeys.size() > 1)
             return appendRemoval(stamp, rowKeys.subList(0, rowKeys.size() / 2));
         if (!space.fitsIntoLog(entry.bytes())) return false;
         executor.appendEntry(entry, ExecutedWrites.NONE);
+        return true;
+    }
+
+    /// Removes the rows before the first unreadable one, or else leaves that one out from now on.
+    private boolean removeAround(Stamp stamp, List<Bytes> rowKeys,
+            StorageDamagedException damaged) {
+        if (rowKeys.isEmpty() || !appendRemoval(stamp, rowKeys.subList(0, rowKeys.size() / 2)))
+            return false;
+        if (rowKeys.size() == 1) parts.machine().unreadable().skip(rowKeys.getFirst(), damaged);
         return true;
     }
 

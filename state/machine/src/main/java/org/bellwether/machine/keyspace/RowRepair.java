@@ -31,6 +31,8 @@ public final class RowRepair {
     /// What may be lost beside keys.
     public enum Loss {
         SETTINGS,
+        /// The effect of `SWAPDB` or `FLUSHDB` may be undone.
+        DATABASES,
         /// Keys may be in another database than they were.
         DATABASE_NUMBERS, SCRIPTS, KEPT_POPS, TRAITS, OUTCOMES,
         /// A write of unknown keys that took several entries.
@@ -57,6 +59,7 @@ public final class RowRepair {
                 : !doubts.isDoubtful(RowKeys.CATALOG);
         if (!isCurrent) {
             losses.add(Loss.SETTINGS);
+            losses.add(Loss.DATABASES);
             assignUnknownSpaces(catalog);
         }
         doubts.begin(catalog, isCurrent);
