@@ -79,7 +79,8 @@ class TableRepairTest {
             tables -> Files.delete(largest(tables, "CURRENT")),
             tables -> flipBit(tables.resolve("active")),
             tables -> Files.delete(tables.resolve("active")),
-            tables -> Folders.delete(Objects.requireNonNull(largest(tables, "CURRENT").getParent())));
+            tables -> Folders
+                    .delete(Objects.requireNonNull(largest(tables, "CURRENT").getParent())));
 
     @AfterEach
     void stopAll() {

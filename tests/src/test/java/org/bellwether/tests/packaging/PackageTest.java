@@ -127,7 +127,8 @@ class PackageTest {
     }
 
     @Test
-    void debianPackageHasTheManual_andKeepsOnlyARemovedNodeStopped(@TempDir Path dir) throws Exception {
+    void debianPackageHasTheManual_andKeepsOnlyARemovedNodeStopped(@TempDir Path dir)
+            throws Exception {
         run("dpkg-deb", "--extract", deb().toString(), dir.toString());
         expectManual(Path.of(dir + MANUAL), MANUAL);
         expectShellSupport(dir.resolve("usr"));

@@ -38,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init")
 class FileVerifierTest {
-    
 
     @TempDir(factory = OnDisk.class)
     Path folder;
