@@ -175,7 +175,9 @@ public final class BackupCommand implements Runnable {
                     || why.contains("reset") || why.contains("EOF") || why.startsWith("chunked")
                     || why.startsWith("fixed content-length");
             return new IOException(node + (closed
-                    ? " closed the connection before the end of the backup"
+                    ? " closed the connection before the end of the backup. Its log and `bell status`"
+                            + " may show why. If its data is corrupt and no other node is healthy,"
+                            + " stop it and run `bell backup FILE --dir DIR --partial`"
                     : " failed: " + why), broken);
         }
     }

@@ -10,6 +10,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.bellwether.api.Address;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
@@ -127,7 +128,13 @@ public final class VerifyCommand implements Runnable {
             opened.values().forEach(VerifyCommand::end);
         }
         failures.putAll(unreachable);
-        throw notCompared(failures, "nothing can be compared: " + failures);
+        throw nothingCompared(failures);
+    }
+
+    private static Failure nothingCompared(Map<String, String> reasons) {
+        return notCompared(reasons, "nothing can be compared: " + reasons.entrySet().stream()
+                .map(node -> node.getKey() + ": " + node.getValue())
+                .collect(Collectors.joining("; ")));
     }
 
     /// Corruption is a finding, while a node that is down leaves the question open.
@@ -245,7 +252,7 @@ public final class VerifyCommand implements Runnable {
             }
         }
         if (found.isEmpty())
-            throw notCompared(leftOut, "nothing can be compared: " + leftOut);
+            throw nothingCompared(leftOut);
         return found;
     }
 
