@@ -37,14 +37,17 @@ final class LossPrinter implements PartialBackup.Report {
         ranges++;
         var end = keys.to();
         System.out.println("may be missing: database " + database + ", keys from "
-                + (keys.from().isEmpty() ? "the first" : bound(keys.from())) + " to "
-                + (end == null ? "the last" : bound(end)));
+                + (keys.from().isEmpty() ? "the first" : bound(keys.from(), true)) + " to "
+                + (end == null ? "the last" : bound(end, false)));
     }
 
-    /// A final zero byte only says on which side of the bound the key itself is.
-    private static String bound(Bytes key) {
+    /// A range includes its start and excludes its end. A final zero byte puts the bound just after
+    /// the key without that byte, which reverses this.
+    private static String bound(Bytes key, boolean isStart) {
         int last = key.length() - 1;
-        return quoted(key.array()[last] == 0 ? Bytes.wrap(Arrays.copyOf(key.array(), last)) : key);
+        boolean isAfterKey = key.array()[last] == 0;
+        return quoted(isAfterKey ? Bytes.wrap(Arrays.copyOf(key.array(), last)) : key)
+                + (isStart == isAfterKey ? " (exclusive)" : " (inclusive)");
     }
 
     private static String quoted(Bytes key) {
@@ -52,7 +55,9 @@ final class LossPrinter implements PartialBackup.Report {
     }
 
     String totals() {
-        return "named as missing: %d; as outdated: %d; ranges that may lack further keys: %d"
-                .formatted(missing, outdated, ranges);
+        var named = "keys listed as missing: %d; as outdated: %d".formatted(missing, outdated);
+        if (ranges == 0) return named;
+        return "an unknown number of keys may be lost in " + ranges
+                + (ranges == 1 ? " key range" : " key ranges") + "; other " + named;
     }
 }

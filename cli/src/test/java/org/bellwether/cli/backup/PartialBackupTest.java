@@ -40,7 +40,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 class PartialBackupTest {
     private static final Pattern RANGE = Pattern.compile(
-            "may be missing: (database \\d+), keys from (the first|'.*') to (the last|'.*')");
+            "may be missing: (database \\d+), keys from (the first|'.*')(?: \\((in|ex)clusive\\))?"
+                    + " to (the last|'.*')(?: \\((in|ex)clusive\\))?");
 
     private Path root;
     private int runs;
@@ -81,6 +82,7 @@ class PartialBackupTest {
             flip(file, at);
         var saved = save(node, Exit.NO);
         assertEquals(9, RANGE.matcher(saved.report()).results().count(), saved::report);
+        saved.assertSays("an unknown number of keys may be lost in 9 key ranges");
         assertTrue(saved.keys().size() > node.truth.size() - 9 * 40, saved::report);
     }
 
@@ -208,7 +210,7 @@ class PartialBackupTest {
         flip(file, 30_000);
         var all = fingerprintOf(node.dir);
         var refusal = Typed.run(Exit.USAGE, "recover", "--force", "--dir", node.dir.toString());
-        assertTrue(refusal.contains("corrupt: tables/" + file.getFileName()), refusal);
+        assertTrue(refusal.contains("corrupt: " + node.dir.relativize(file)), refusal);
         Typed.run(Exit.NO, "check", "--dir", node.dir.toString());
         assertEquals(all, fingerprintOf(node.dir));
         assertTrue(Typed.run(Exit.USAGE, "backup", root + "/b", "--dir", node.dir.toString())
@@ -260,7 +262,13 @@ class PartialBackupTest {
         var name = key.substring(key.indexOf('\''));
         return RANGE.matcher(report).results().anyMatch(range -> key
                 .startsWith(range.group(1) + ",")
-                && (range.group(2).equals("the first") || range.group(2).compareTo(name) <= 0)
-                && (range.group(3).equals("the last") || range.group(3).compareTo(name) >= 0));
+                && (range.group(2).equals("the first")
+                        || isBefore(range.group(2), name, range.group(3)))
+                && (range.group(4).equals("the last")
+                        || isBefore(name, range.group(4), range.group(5))));
+    }
+
+    private static boolean isBefore(String first, String second, String inOrEx) {
+        return first.equals(second) ? inOrEx.equals("in") : first.compareTo(second) < 0;
     }
 }

@@ -32,7 +32,7 @@ public final class FolderBackup {
             throws StartException {
         if (!Bootstrap.isNode(dir)) {
             Bootstrap.refuseUnfinishedCommand(dir);
-            throw new StartException("there is no node in " + dir);
+            throw FolderCheck.noNodeIn(dir);
         }
         try (var part = AtomicFile.createOutput(file);
                 var scratch = new ScratchFolder(file);

@@ -59,7 +59,7 @@ public final class FolderCheck {
             Bootstrap.refuseUnfinishedCommand(dir);
             var findings = SmallFilesCheck.ofJoin(dir);
             if (!findings.isEmpty()) return new Report("a node that has not joined yet", findings);
-            throw new StartException("there is no node in " + dir);
+            throw noNodeIn(dir);
         }
         var disk = DataFolder.open(dir);
         try {
@@ -69,6 +69,15 @@ public final class FolderCheck {
         } finally {
             DataFolder.close(disk);
         }
+    }
+
+    /// `bell redis-server` keeps its node in a subdirectory of the `--dir` that it is given.
+    static StartException noNodeIn(Path dir) {
+        var nested = dir.resolve("bellwether");
+        return new StartException("there is no node in " + dir
+                + (Files.isDirectory(nested.resolve(DataFolder.LOG))
+                        ? ", but there is one in its subdirectory: use --dir " + nested
+                        : ""));
     }
 
     private static Report run(Path dir, Disk disk) throws IOException {
@@ -138,7 +147,8 @@ public final class FolderCheck {
             case ROCKSDB -> {
                 var found = Inspection.of(folder, RocksConfig.DEFAULT);
                 for (var finding : found.findings())
-                    findings.add("tables/" + finding);
+                    findings.add(
+                            (finding.startsWith("state-") ? "tables/" : "tables/: ") + finding);
                 yield new Found(
                         "data on RocksDB, durable as of entry " + found.metadata().appliedIndex(),
                         found.metadata().appliedIndex(), found.origin());

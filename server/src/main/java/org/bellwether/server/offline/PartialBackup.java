@@ -99,7 +99,7 @@ public final class PartialBackup {
         if (!hasLog) {
             Bootstrap.refuseUnfinishedCommand(dir);
             if (!Files.isDirectory(dir.resolve(Tables.FOLDER)))
-                throw new StartException("there is no node in " + dir);
+                throw FolderCheck.noNodeIn(dir);
         }
         var check = hasLog ? FolderCheck.run(dir) : null;
         var findings = check == null ? List.of("log/: it is missing") : check.findings();

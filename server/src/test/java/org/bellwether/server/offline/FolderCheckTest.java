@@ -61,6 +61,15 @@ class FolderCheckTest {
     }
 
     @Test
+    void theNodeInARedisDirectoryIsSuggested() throws Exception {
+        assertEquals("there is no node in " + dir,
+                assertThrows(StartException.class, () -> FolderCheck.run(dir)).getMessage());
+        var nested = Files.move(node, dir.resolve("bellwether"));
+        var refused = assertThrows(StartException.class, () -> FolderCheck.run(dir));
+        assertTrue(refused.getMessage().endsWith("use --dir " + nested), refused::toString);
+    }
+
+    @Test
     void tablesAheadOfTheLogAreFound() throws Exception {
         saveTables(1);
         assertEquals(List.of(), FolderCheck.run(node).findings());

@@ -1,5 +1,8 @@
 package org.bellwether.storage.rocksdb;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +11,7 @@ import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TableChecksum;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -53,7 +57,25 @@ public record Inspection(CommitMetadata metadata, Bytes origin, List<String> fin
             return new Inspection(metadata, origin == null ? Bytes.EMPTY : Bytes.wrap(origin),
                     List.copyOf(findings));
         } catch (RocksDBException damaged) {
-            return failed(RocksFailures.translate("cannot read " + state, damaged));
+            var findings = RocksFailures.isDamage(damaged)
+                    && String.valueOf(damaged.getMessage()).contains(".sst")
+                            ? damageOfListedFiles(state, config)
+                            : List.<String>of();
+            return findings.isEmpty()
+                    ? failed(RocksFailures.translate("cannot read " + state, damaged))
+                    : new Inspection(CommitMetadata.NONE, Bytes.EMPTY, findings);
+        }
+    }
+
+    /// A normal open fails at the first file that is missing or has the wrong size. This finds all
+    /// of them, or none if the manifest cannot be read.
+    private static List<String> damageOfListedFiles(Path state, RocksConfig config) {
+        try (var tuning = new Tuning(config);
+                var options = tuning.optionsForCorruptFiles();
+                var db = RocksDB.openReadOnly(options, state.toString())) {
+            return List.copyOf(damage(db, options));
+        } catch (RocksDBException unreadable) {
+            return List.of();
         }
     }
 
@@ -66,15 +88,31 @@ public record Inspection(CommitMetadata metadata, Bytes origin, List<String> fin
     private static List<String> damage(RocksDB db, Options options) {
         var findings = new ArrayList<String>();
         for (var file : db.getLiveFilesMetaData()) {
-            try (var reader = new SstFileReader(options)) {
-                reader.open(file.path() + file.fileName());
-                reader.verifyChecksum();
-            } catch (RocksDBException damaged) {
-                findings.add(file.fileName().substring(1) + ": "
-                        + RocksFailures.translate("it cannot be read", damaged).getMessage());
-            }
+            var path = Path.of(file.path() + file.fileName());
+            var reason = damageOf(path, file.size(), options);
+            if (reason != null)
+                findings.add(
+                        path.getName(path.getNameCount() - 2) + file.fileName() + ": " + reason);
         }
+        findings.sort(null);
         return findings;
+    }
+
+    private static @Nullable String damageOf(Path file, long expectedBytes, Options options) {
+        try (var reader = new SstFileReader(options)) {
+            long bytes = Files.size(file);
+            if (bytes != expectedBytes)
+                return "it has " + bytes + " bytes instead of " + expectedBytes;
+            reader.open(file.toString());
+            reader.verifyChecksum();
+            return null;
+        } catch (NoSuchFileException missing) {
+            return "it is missing";
+        } catch (IOException failed) {
+            return RocksFailures.translate("it cannot be read", failed).getMessage();
+        } catch (RocksDBException damaged) {
+            return RocksFailures.translate("it cannot be read", damaged).getMessage();
+        }
     }
 
     private static TableChecksum totals(RocksDB db) throws RocksDBException {

@@ -90,6 +90,29 @@ class FolderTest {
         assertEquals(before, files());
     }
 
+    @Test
+    void inspectionNamesEachMissingOrShortenedFile() throws IOException {
+        var replay = new BatchReplay(50);
+        try (var storage = open()) {
+            for (int flushes = 0; flushes < 2; flushes++) {
+                replay.commitNext(storage);
+                BatchReplay.flush(storage);
+            }
+        }
+        var sorted = files().stream().filter(name -> name.endsWith(".sst")).toList();
+        Files.delete(folder.resolve(sorted.getFirst()));
+        var missing = sorted.getFirst() + ": it is missing";
+        assertEquals(List.of(missing), Inspection.of(folder, KilledWriter.small()).findings());
+
+        var shortened = folder.resolve(sorted.getLast());
+        long bytes = Files.size(shortened);
+        Files.write(shortened, new byte[100]);
+        var before = files();
+        assertEquals(List.of(missing, sorted.getLast() + ": it has 100 bytes instead of " + bytes),
+                Inspection.of(folder, KilledWriter.small()).findings());
+        assertEquals(before, files());
+    }
+
     private void assertRefused(String why) {
         var refused = assertThrows(StorageException.class, this::open);
         assertTrue(String.valueOf(refused.getMessage()).contains(why), refused::toString);
