@@ -1,6 +1,7 @@
 package org.bellwether.disk;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
@@ -18,6 +19,13 @@ final class DirectIo {
 
     static boolean areWholeBlocks(long from, long to) {
         return ((from | to) & (Disk.BLOCK_BYTES - 1)) == 0;
+    }
+
+    /// Returns whole, aligned blocks. A buffer on the heap would work too, but Java 25 then copies
+    /// through native memory that it never frees.
+    static ByteBuffer blocksFor(int bytes, Arena arena) {
+        return arena.allocate((long) Math.ceilDiv(bytes, Disk.BLOCK_BYTES) * Disk.BLOCK_BYTES,
+                Disk.BLOCK_BYTES).asByteBuffer();
     }
 
     /// Opens a second channel to a file.
@@ -46,10 +54,10 @@ final class DirectIo {
     static @Nullable FileChannel openToRead(Path path) throws IOException {
         if (OPTION == null) return null;
         FileChannel opened = null;
-        try {
+        try (var arena = Arena.ofConfined()) {
             opened = FileChannel.open(path, StandardOpenOption.READ, OPTION);
             // Behind the end, so that a bad sector cannot fail the probe.
-            opened.read(ByteBuffer.allocate(Disk.BLOCK_BYTES),
+            opened.read(blocksFor(1, arena),
                     (opened.size() & -Disk.BLOCK_BYTES) + Disk.BLOCK_BYTES);
             return opened;
         } catch (IOException | UnsupportedOperationException unfit) {

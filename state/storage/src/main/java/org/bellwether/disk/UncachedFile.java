@@ -1,6 +1,7 @@
 package org.bellwether.disk;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 /// Reads a file from the device, because the page cache may have a good copy of a block that has
 /// gone bad there. It uses the cache only if the file system has no [DirectIo].
 public final class UncachedFile implements Disk.ReadableFile {
-    /// Java keeps a native buffer of the size of the largest read for each thread.
     private static final int READ_BYTES_MAX = 256 << 10;
 
     private final FileChannel channel;
@@ -37,22 +37,20 @@ public final class UncachedFile implements Disk.ReadableFile {
 
     @Override
     public int read(ByteBuffer into, long at) throws IOException {
-        int total = 0;
-        while (into.hasRemaining()) {
-            int skipped = (int) ((at + total) % Disk.BLOCK_BYTES);
-            int wanted = (int) Math.min(READ_BYTES_MAX, (long) skipped + into.remaining());
-            int aligned = Math.ceilDiv(wanted, Disk.BLOCK_BYTES) * Disk.BLOCK_BYTES;
-            boolean isInPlace = skipped == 0 && aligned == wanted && !into.isDirect();
-            var blocks = isInPlace
-                    ? into.slice(into.position(), aligned)
-                    : ByteBuffer.allocate(aligned);
-            int count = Math.min(channel.read(blocks, at + total - skipped), wanted) - skipped;
-            if (count <= 0) break;
-            if (!isInPlace) into.put(into.position(), blocks, skipped, count);
-            into.position(into.position() + count);
-            total += count;
+        try (var arena = Arena.ofConfined()) {
+            int bytes = (int) Math.min(READ_BYTES_MAX, at % Disk.BLOCK_BYTES + into.remaining());
+            var blocks = DirectIo.blocksFor(bytes, arena);
+            int total = 0;
+            while (into.hasRemaining()) {
+                int skipped = (int) ((at + total) % Disk.BLOCK_BYTES);
+                int count = Math.min(channel.read(blocks.clear(), at + total - skipped) - skipped,
+                        into.remaining());
+                if (count <= 0) break;
+                into.put(blocks.slice(skipped, count));
+                total += count;
+            }
+            return total;
         }
-        return total;
     }
 
     @Override
