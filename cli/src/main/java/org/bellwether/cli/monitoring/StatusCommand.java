@@ -75,10 +75,14 @@ public final class StatusCommand implements Runnable {
         }
         System.out.print(table);
         System.out.println(availability(status));
+        var corrupt = integrity.stream().filter(MemberIntegrity::hasCorruptData)
+                .map(MemberIntegrity::name).toList();
+        if (!corrupt.isEmpty()) System.out.println(intactCopies(status, corrupt));
         printNames("preferred leaders", status, Row::preferredLeader);
         printNames("standbys", status, Row::standby);
         for (var row : status.members()) {
-            if (row.catchUp() != null)
+            // The leader does not see a repair from another node.
+            if (row.catchUp() != null && !corrupt.contains(row.name()))
                 System.out.println(row.name() + " is catching up: " + row.catchUp());
         }
         if (NodeJson.object(answer).get("backup") instanceof Map<?, ?> backup) {
@@ -93,7 +97,8 @@ public final class StatusCommand implements Runnable {
             System.out.println("memory of " + answer.node() + ": " + status.memory());
         if (status.writeLimit() != null)
             System.out.println("limit of one write: " + status.writeLimit());
-        if (status.rules() != null && !status.rules().advice().isEmpty())
+        // A node without its data does not know the cluster version.
+        if (corrupt.isEmpty() && status.rules() != null && !status.rules().advice().isEmpty())
             System.out.println(status.rules().advice());
         if (status.hasAuthority()) {
             System.out.println(status.security().equals("required")
@@ -165,6 +170,15 @@ public final class StatusCommand implements Runnable {
                         : up == majority
                                 ? "; writes stop if one fails"
                                 : "; " + (up - majority) + " more may fail");
+    }
+
+    private static String intactCopies(ClusterStatus status, List<String> corrupt) {
+        var intact = status.members().stream()
+                .filter(row -> row.up() && !corrupt.contains(row.name())).map(Row::name).toList();
+        return intact.isEmpty()
+                ? "no running node has intact data: start one that has, restore a backup, or save"
+                        + " the rest with `bell backup --dir DIR --partial FILE`"
+                : "intact data is only on " + String.join(", ", intact);
     }
 
     private static String count(long number) {

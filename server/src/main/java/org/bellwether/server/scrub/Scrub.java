@@ -134,7 +134,7 @@ public final class Scrub implements AutoCloseable {
 
     private void dropped(ScrubSchedule plan, Exception why) {
         if (why instanceof CancellationException)
-            log.info("the scrub will continue later, because {}", why.getMessage());
+            log.debug("the scrub will continue later, because {}", why.getMessage());
         else if (node.isReady())
             log.warn("the scrub has failed, and will be repeated: {}", why.toString());
         later(plan.untilRetry(), () -> begin(plan));

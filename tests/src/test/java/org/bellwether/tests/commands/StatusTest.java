@@ -78,6 +78,11 @@ class StatusTest {
                 .map(line -> line.substring(0, 2)).toList());
         assertTrue(said.endsWith("last scrub: n1 3 h ago, n2 none yet\n"
                 + "repairs of n1: 2, the last 3 h ago; check its disk and memory"), said);
+        assertTrue(said.contains("intact data is only on n1, n3\n"), said);
+
+        said = say(cluster(MEMBER.formatted("n1", true, 0).replace("}",
+                integrity.formatted("corrupt", "null", 0, "null"))));
+        assertTrue(said.contains("no running node has intact data"), said);
     }
 
     @Test

@@ -141,9 +141,9 @@ public final class TableRepair {
         return damage;
     }
 
-    /// Whether a snapshot is being fetched, or the tables catch up after one.
+    /// Whether a snapshot is arriving, or the tables catch up after one.
     public boolean isUnderWay() {
-        return fetch.isUnderWay() || isReplaced || isReapplying;
+        return fetch.isReceiving() || isReplaced || isReapplying;
     }
 
     /// Whether another node should lead.
