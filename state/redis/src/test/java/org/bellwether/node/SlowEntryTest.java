@@ -36,6 +36,7 @@ import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageDamagedException;
+import org.bellwether.storage.StorageException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -183,10 +184,19 @@ class SlowEntryTest {
 
     @Test
     void aRowThatCannotBeReadStopsTheNode() {
-        var broken = new StorageDamagedException("a block is damaged");
+        var broken = new StorageException("the storage has failed");
         var _ = betweenSlices(() -> node.storage.readFailure = broken);
         assertInstanceOf(Outcome.Overloaded.class, write(REMOVE_ALL).join());
         assertSame(broken, node.halted.join());
+    }
+
+    @Test
+    void aBadBlockCostsTheOnlyNodeJustTheWriteThatMeetsIt() {
+        var broken = new StorageDamagedException("a block is damaged");
+        var _ = betweenSlices(() -> node.storage.readFailure = broken);
+        assertInstanceOf(Outcome.Refused.class, write(REMOVE_ALL).join());
+        node.storage.readFailure = null;
+        assertInstanceOf(Outcome.Applied.class, write(REMOVE_ALL).join());
     }
 
     @Test
