@@ -2,7 +2,6 @@ package org.bellwether.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class UncachedFileTest {
@@ -32,9 +33,9 @@ class UncachedFileTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void readsLeaveNoNativeMemoryBehind(@TempDir Path dir) throws IOException {
         var path = Files.write(dir.resolve("file"), new byte[1 << 20]);
-        assumeTrue(Files.exists(STATUS) && UncachedFile.bypassesCache(path), "needs O_DIRECT");
         var into = ByteBuffer.allocate(1 << 20);
         long before = megabytesOutsideOfHeap();
         try (var file = UncachedFile.open(path)) {
