@@ -3,7 +3,6 @@ package org.bellwether.storage.rocksdb;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,13 +14,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.disk.Disk;
 import org.bellwether.disk.OnDisk;
-import org.bellwether.disk.UncachedFile;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.CorruptFile;
 import org.bellwether.storage.RowStorage.Change;
@@ -135,9 +134,11 @@ class FileVerifierTest {
     @Test
     void cachedFilesAreReadFromTheDisk() throws IOException {
         var file = largest(".sst");
-        assumeTrue(
-                Files.exists(Path.of("/proc/thread-self/io")) && UncachedFile.bypassesCache(file));
-        storage.verifyFiles(() -> {});
+        assertEquals(List.of(), storage.verifyFiles(() -> {}));
+        // Other file systems may have no device, or no way past the cache.
+        if (!Set.of("ext4", "xfs").contains(Files.getFileStore(file).type())
+                || !Files.exists(Path.of("/proc/thread-self/io")))
+            return;
         int size = Files.readAllBytes(file).length;
         long before = bytesFromDevices();
 
