@@ -81,7 +81,7 @@ final class SimulateCommand implements Runnable {
             long seed = first + i;
             try {
                 addReport(Simulation.run(seed, Wiring.REAL, trace));
-            } catch (RuntimeException | StackOverflowError bug) {
+            } catch (RuntimeException | Error bug) {
                 crashes.add("seed " + seed + " threw " + bug);
             }
             int finished = done.incrementAndGet();
