@@ -476,7 +476,7 @@ class NodeDiskTest {
 
     @ParameterizedTest
     @EnumSource(Reader.class)
-    void damagedTablesAreReportedToTheClientAndStopTheNode(Reader reader) throws Exception {
+    void damagedTablesAreReportedToTheClient_andStopNoNode(Reader reader) throws Exception {
         try (var cluster = new LocalCluster(folder, 1)) {
             var node = cluster.leader();
             assertInstanceOf(Outcome.Applied.class, put(node, SMALL));
@@ -485,8 +485,9 @@ class NodeDiskTest {
             var answer = reader.read(node);
             assertTrue(answer.contains("could not be read"), answer);
             assertFalse(answer.contains("000009.sst"), "clients learn no names of files");
-            assertEquals("a damaged block in 000009.sst",
-                    node.halted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getMessage());
+            node.storage.readFailure = null;
+            assertInstanceOf(Outcome.Applied.class, put(node, SMALL));
+            assertFalse(node.halted.isDone());
         }
     }
 

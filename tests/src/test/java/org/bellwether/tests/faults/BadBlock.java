@@ -119,7 +119,7 @@ final class BadBlock {
             Typed.run(Exit.OK, "check", "--dir", dir);
             return;
         }
-        assertEquals(tableFiles, list(file.getParent(), ".sst"), point::toString);
+        assertEquals(tableFiles, list(file.resolveSibling(""), ".sst"), point::toString);
         var found = Typed.run(Exit.NO, "check", "--dir", dir);
         assertTrue(found.contains(file.getFileName().toString()), found);
         // Damaged tables, new ones and the placeholder. Each start removes what a kill has left.

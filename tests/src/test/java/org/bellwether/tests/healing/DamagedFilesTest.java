@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -137,8 +138,9 @@ class DamagedFilesTest {
     private void play(Round round, QueueLoad load) throws IOException {
         var victims = choose(round.victims);
         var ids = victims.stream().map(cluster::idOf).toList();
-        System.out.println(LocalTime.now().truncatedTo(ChronoUnit.SECONDS) + " " + round + " on "
-                + victims);
+        System.out.println(
+                LocalTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.SECONDS) + " " + round + " on "
+                        + victims);
         for (var node : victims)
             cluster.await("a file", () -> !round.kind.filesIn(node.dir).isEmpty());
         // While two nodes are down, the third has no quorum.

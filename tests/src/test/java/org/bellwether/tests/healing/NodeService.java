@@ -59,7 +59,7 @@ final class NodeService implements AutoCloseable {
                 memory-limit = %dm
                 """.formatted(dir, name, http, port + 2, MEMORY_BYTES >> 20));
         this.output = Files.createDirectories(Path.of("target/healing"))
-                .resolve(dir.getParent().getFileName() + "-" + name + ".log");
+                .resolve(dir.resolveSibling("").getFileName() + "-" + name + ".log");
         this.group = ControlGroup.isAvailable() ? new ControlGroup(name, MEMORY_BYTES) : null;
         var _ = manager.scheduleWithFixedDelay(this::supervise, 0, 50, TimeUnit.MILLISECONDS);
     }

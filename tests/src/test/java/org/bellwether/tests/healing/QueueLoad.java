@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -82,7 +83,8 @@ final class QueueLoad implements AutoCloseable {
         }
 
         private void pauseAfter(JedisException failure) {
-            if (!damaged.contains(node)) errors.add(LocalTime.now() + " " + node + ": " + failure);
+            if (!damaged.contains(node))
+                errors.add(LocalTime.now(ZoneOffset.UTC) + " " + node + ": " + failure);
             LockSupport.parkNanos(RETRY.toNanos());
         }
     }
