@@ -207,7 +207,7 @@ class ArchitectureTest {
                     .outside(JDK, SLF4J),
             module("node.watches")
                     .uses("api", "machine", "machine.history", "machine.keyspace", "machine.views",
-                            "memory", "node.context", "node.loop", "node.requests")
+                            "memory", "node.context", "node.loop", "node.requests", "storage")
                     .outside(JDK),
             module("node.reads")
                     .uses("api", "machine", "machine.call", "machine.keyspace", "machine.rows",
