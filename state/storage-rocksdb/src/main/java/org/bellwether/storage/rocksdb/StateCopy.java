@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.disk.Folders;
-import org.bellwether.storage.StorageException;
 import org.bellwether.storage.StorageFullException;
 
 /// Copies tables that are not in use. RocksDB never changes its sorted files, so the copy uses hard links to them and
@@ -28,8 +27,12 @@ public final class StateCopy {
     public static void make(Path tables, Path to) {
         try (var from = new TablesFolder(tables); var copy = new TablesFolder(to)) {
             NativeLibrary.loadSparing(from.path());
-            if (from.active() == 0) return;
             long number = from.nextNumber();
+            if (from.active() == 0) {
+                // The original may have a state that was never flushed. New ones get higher numbers.
+                Files.createDirectory(copy.state(number));
+                return;
+            }
             copy(from.state(from.active()), copy.state(number));
             copy.activate(number);
         } catch (IOException failed) {

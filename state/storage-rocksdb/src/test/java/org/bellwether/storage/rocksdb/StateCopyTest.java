@@ -1,6 +1,7 @@
 package org.bellwether.storage.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -100,6 +101,13 @@ class StateCopyTest {
         open(empty).close();
         StateCopy.make(empty, copy);
         assertEquals(List.of(), sortedFiles(copy));
-        open(copy).close();
+        try (var storage = open(copy)) {
+            put(storage, OTHER, 1);
+            flush(storage);
+        }
+        try (var states = Files.newDirectoryStream(copy, "state-*")) {
+            for (var state : states)
+                assertFalse(Files.exists(empty.resolve(state.getFileName())), state::toString);
+        }
     }
 }
