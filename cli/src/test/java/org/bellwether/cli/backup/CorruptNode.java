@@ -36,7 +36,7 @@ final class CorruptNode {
     private final LocalServers nodes;
     private final StorageKind storage;
     private final Random random = new Random(1);
-    /// What the node has served last, by database and key.
+    /// The values that the node served last, by database and key.
     Map<String, String> truth = Map.of();
 
     @FunctionalInterface

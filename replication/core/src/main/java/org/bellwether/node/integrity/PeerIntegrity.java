@@ -27,7 +27,7 @@ public final class PeerIntegrity {
     private final NodeContext context;
     private final TableRepair repair;
     private final Map<NodeId, NodeIntegrity> peers = new TreeMap<>();
-    /// What each peer was told last.
+    /// The last state sent to each peer.
     private final Map<NodeId, NodeIntegrity> told = new TreeMap<>();
     private Supplier<ScrubStatus> scrub = () -> ScrubStatus.NONE;
     /// Whether a message has proven the cluster's version, which a placeholder does not know.

@@ -1,4 +1,4 @@
-/// What nodes know about corruption of each other's data, and the node's side of the scrub.
+/// Reports of corruption between nodes, and the node's side of the scrub.
 @NullMarked
 package org.bellwether.node.integrity;
 

@@ -25,7 +25,7 @@ final class SuccessorRanking {
             .thenComparing(Prospect::matchIndex, Comparator.reverseOrder())
             .thenComparing(Prospect::id);
 
-    /// What is known about one voter.
+    /// The known state of one voter.
     ///
     /// @param isBehind    whether its log lacks entries that were committed a while ago
     /// @param isThrottled whether it has lately warned that it gets too little CPU time
@@ -66,7 +66,7 @@ final class SuccessorRanking {
         TROUBLED
     }
 
-    /// What a successor must offer. All but the first two imply [#FIT].
+    /// Requirements for a successor. All but the first two imply [#FIT].
     enum Demand {
         /// For a leader that cannot execute writes: any voter that may be able to.
         PLAUSIBLE_TABLES,

@@ -38,7 +38,7 @@ public final class Backups {
         return reading;
     }
 
-    /// What open backups find from now on says nothing about the tables.
+    /// Later errors of open backups say nothing about the tables.
     public void tablesReplaced() {
         replacements++;
     }
