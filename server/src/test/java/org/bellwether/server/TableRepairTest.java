@@ -120,6 +120,19 @@ class TableRepairTest {
     }
 
     @Test
+    void nodeThatIsClosedDuringItsRepairReleasesItsDirectory() throws Exception {
+        startCluster(2, StorageKind.ROCKSDB, SHORT_LOG.withSendBytesPerSecond(1));
+        restart(1, tables -> flipBit(largest(tables, ".sst")));
+        Await.until("the start of the repair", () -> readableKeys(1) < KEYS
+                && states(1).size() == 2);
+
+        running.get(1).close();
+
+        assertEquals(1, states(1).size());
+        restart(1, _ -> {});
+    }
+
+    @Test
     void missingDirectoryRefusesEachStart() throws Exception {
         startCluster(3, StorageKind.ROCKSDB);
         running.get(2).close();
@@ -228,11 +241,16 @@ class TableRepairTest {
     }
 
     private void startCluster(int nodes, StorageKind kind) throws Exception {
+        startCluster(nodes, kind, SHORT_LOG);
+    }
+
+    private void startCluster(int nodes, StorageKind kind, MaintenanceConfig maintenance)
+            throws Exception {
         var servers = new LocalServers(dir);
         for (int number = 1; number <= nodes; number++) {
             var usual = servers.config(number);
             configs.add(new ServerConfig(usual.dir(), usual.endpoints(), usual.security(), kind,
-                    usual.memory(), usual.cluster(), SHORT_LOG, usual.limits(), usual.placement()));
+                    usual.memory(), usual.cluster(), maintenance, usual.limits(), usual.placement()));
         }
         running.addAll(servers.startCluster(nodes, number -> configs.get(number - 1)));
         var client = running.getFirst().client(Runnable::run);

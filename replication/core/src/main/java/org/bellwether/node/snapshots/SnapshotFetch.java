@@ -362,8 +362,13 @@ public final class SnapshotFetch {
 
     private void giveUp(Transfer now, String why) {
         log.debug("abandoning the snapshot from {}: {}", context.nameOf(now.from), why);
-        end(now);
         failedSenders.add(now.from);
+        discard(now);
+    }
+
+    /// The unfinished tables use disk space, and keep the directory locked.
+    private void discard(Transfer now) {
+        end(now);
         background.build(() -> {
             if (now.restore != null) now.restore.close();
             return now;
@@ -399,8 +404,6 @@ public final class SnapshotFetch {
     }
 
     public void close() {
-        var now = current;
-        if (now == null) return;
-        end(now);
+        if (current != null) discard(current);
     }
 }
