@@ -111,7 +111,7 @@ final class NodeTicker {
 
     private boolean hasDeadlineWithin(Duration time) {
         return wiring.waits.hasTimeoutWithin(time)
-                || raft.leads() && wiring.time.hasRemovalsWithin(time);
+                || raft.leads() && wiring.expired.hasRemovalsWithin(time);
     }
 
     /// Advances the parts that measure time in ticks.

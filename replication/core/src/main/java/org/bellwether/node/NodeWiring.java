@@ -45,6 +45,7 @@ import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.shutdown.GracefulShutdown;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.time.ClusterTime;
+import org.bellwether.node.time.ExpiredRows;
 import org.bellwether.node.waits.WaitParts;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.watches.Watches;
@@ -87,6 +88,7 @@ final class NodeWiring {
     final LogApplier logApplier;
     final StateMaintenance maintenance;
     final ClusterTime time;
+    final ExpiredRows expired;
     final ClusterMonitor cluster;
     final DiskWatch disk;
     final UnknownOutcomes unknown = new UnknownOutcomes();
@@ -147,8 +149,8 @@ final class NodeWiring {
                 unsynced,
                 new RepairParts(replaceable.checksumQuorum(), parts.wrongTables(), logApplier),
                 context, events, cycles, cycles::snapshotInstalled);
-        this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context,
-                maintenance);
+        this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context);
+        this.expired = new ExpiredRows(settings, local, context, time, maintenance.flushedKeys());
         this.cluster = new ClusterMonitor(settings, loop, local.storage(), transport, context,
                 events, logWriter, maintenance);
         this.disk = new DiskWatch(settings.cluster(), logWriter, local.storage(), cluster);
@@ -171,8 +173,7 @@ final class NodeWiring {
                 new Watches(local.machine(), loop, context,
                         new Watches.Host(cycles::store, node::whyNotReady,
                                 limits.pendingReadsMax())));
-        this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
-                writes, replaceable.voters());
+        this.terms = new TermChanges(settings, platform, local, context, events, time, expired, cluster, writes, replaceable.voters());
         this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
                 time, cluster, maintenance, writes, reads, logWriter, unsynced);
 

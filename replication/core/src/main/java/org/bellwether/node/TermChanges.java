@@ -16,6 +16,7 @@ import org.bellwether.node.membership.PendingTransfers;
 import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.time.ClusterTime;
+import org.bellwether.node.time.ExpiredRows;
 import org.bellwether.node.time.MachineUpgrade;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Raft;
@@ -31,6 +32,7 @@ final class TermChanges {
     private final NodeContext context;
     private final EventLog events;
     private final ClusterTime time;
+    private final ExpiredRows expired;
     private final ClusterMonitor cluster;
     private final Writes writes;
     private final VoterRules voterRules;
@@ -38,8 +40,7 @@ final class TermChanges {
     private @Nullable LeaderTerm leading;
 
     TermChanges(NodeSettings settings, Platform platform, LocalState state, NodeContext context,
-            EventLog events, ClusterTime time,
-            ClusterMonitor cluster, Writes writes, VoterRules voterRules) {
+            EventLog events, ClusterTime time, ExpiredRows expired, ClusterMonitor cluster, Writes writes, VoterRules voterRules) {
         this.voterRules = voterRules;
         this.settings = settings;
         this.platform = platform;
@@ -47,6 +48,7 @@ final class TermChanges {
         this.context = context;
         this.events = events;
         this.time = time;
+        this.expired = expired;
         this.cluster = cluster;
         this.writes = writes;
         this.leadership = new Leadership(settings.self(), state.storage(), context, events, cluster,
@@ -78,7 +80,7 @@ final class TermChanges {
                 ? new LeaderTerm(leadership,
                         new MembershipChanges(settings, platform.ids(), state.storage(), context,
                                 events, voterRules, writes::membershipProposed),
-                        new MachineUpgrade(settings.self(), state.machine(), time, context), time)
+                        new MachineUpgrade(settings.self(), state.machine(), time, context), time, expired)
                 : null;
         writes.leaderChanged(raft, leading);
         cluster.leaderChanged(raft);

@@ -6,6 +6,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.time.ClusterTime;
+import org.bellwether.node.time.ExpiredRows;
 import org.bellwether.node.time.ExpiryPace;
 import org.bellwether.node.time.MachineUpgrade;
 import org.bellwether.raft.Raft;
@@ -18,14 +19,16 @@ public final class LeaderTerm {
     private final MembershipChanges changes;
     private final MachineUpgrade upgrade;
     private final ClusterTime time;
+    private final ExpiredRows expired;
     private final ExpiryPace expiryPace = new ExpiryPace();
 
     public LeaderTerm(Leadership leadership, MembershipChanges changes, MachineUpgrade upgrade,
-            ClusterTime time) {
+            ClusterTime time, ExpiredRows expired) {
         this.leadership = leadership;
         this.changes = changes;
         this.upgrade = upgrade;
         this.time = time;
+        this.expired = expired;
     }
 
     /// Whether writes may be appended. A new leader first sets its clock and, in a new cluster, the version of the
@@ -96,7 +99,7 @@ public final class LeaderTerm {
 
     public void onTick(Raft raft) {
         changes.pace().onTick(raft);
-        time.removeExpired(raft, expiryPace);
+        expired.removeExpired(raft, expiryPace);
     }
 
     public void onHeartbeat(Raft raft, long nowNanos) {

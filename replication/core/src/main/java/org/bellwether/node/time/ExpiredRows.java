@@ -1,0 +1,94 @@
+package org.bellwether.node.time;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.Payload;
+import org.bellwether.machine.keyspace.HistoryRetention;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.scans.FlushedKeys;
+import org.bellwether.raft.Raft;
+import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.Stamp;
+
+/// The leader appends an entry when keys expire, so that they are absent on time even without writes. That
+/// entry names the keys whose rows go, at most [Limits#DUE_KEYS_MAX]. If very many keys expire together, all
+/// are absent at once, and their rows go in several entries ([ExpiryPace]). An entry without keys
+/// records a step of the cluster's clocks.
+public final class ExpiredRows {
+
+    private final RowStorage storage;
+    private final Machine machine;
+    private final NodeContext context;
+    private final Limits limits;
+    private final ClusterTime time;
+    private final FlushedKeys flushedKeys;
+
+    public ExpiredRows(NodeSettings settings, LocalState state, NodeContext context,
+            ClusterTime time, FlushedKeys flushedKeys) {
+        this.storage = state.storage();
+        this.machine = state.machine();
+        this.context = context;
+        this.limits = settings.limits();
+        this.time = time;
+        this.flushedKeys = flushedKeys;
+    }
+
+    /// Appends an entry that removes expired keys and the rows that `FLUSHDB` has left, if there are any. Called by the leader at each tick.
+    public void removeExpired(Raft raft, ExpiryPace pace) {
+        pace.tick(raft.last().index());
+        long keys = storage.metadata().keys();
+        if (!time.isSet(raft) || storage.appliedIndex() < pace.removalIndex()
+                || !context.tablesAreTrusted() || !pace.isDue(keys)) {
+            return;
+        }
+        var now = time.stamp();
+        var applied = storage.metadata().stamp();
+        var expired = machine.unreadable().expiredKeys(storage,
+                machine.catalog().expiryClocks(latest(now, applied)),
+                Limits.DUE_KEYS_MAX);
+        if (machine.catalog().flushedKeys(keys) > 0) {
+            expired = new ArrayList<>(expired);
+            expired.addAll(flushedKeys.take(Limits.DUE_KEYS_MAX - expired.size()));
+        }
+        boolean isDue = !expired.isEmpty() || now.differsInDate(applied)
+                || machine.catalog().hasGarbage()
+                || new HistoryRetention(machine.catalog(), now).isDue();
+        if (isDue && context.proposeRemoval(now, fittingInEntry(expired)))
+            pace.removed(raft.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
+    }
+
+    /// Returns whether [#removeExpired] will find rows within this time.
+    public boolean hasRemovalsWithin(Duration period) {
+        var now = time.stamp();
+        var then = new Stamp(now.elapsedMillis() + period.toMillis(),
+                now.hasDate() ? now.dateMillis() + period.toMillis() : 0);
+        var catalog = machine.catalog();
+        return catalog.flushedKeys(storage.metadata().keys()) > 0
+                || !machine.unreadable().expiredKeys(storage, catalog.expiryClocks(then), 1)
+                        .isEmpty();
+    }
+
+    /// If the date goes back, all rows must go that have expired before.
+    private static Stamp latest(Stamp now, Stamp applied) {
+        return now.dateMillis() >= applied.dateMillis()
+                ? now
+                : new Stamp(now.elapsedMillis(), applied.dateMillis());
+    }
+
+    private List<Bytes> fittingInEntry(List<Bytes> keys) {
+        var fitting = new ArrayList<Bytes>(keys.size());
+        long bytes = Payload.HEADER_BYTES;
+        for (var key : keys) {
+            bytes += Payload.KEY_HEADER_BYTES + key.length();
+            if (bytes > limits.entryBytesMax()) break;
+            fitting.add(key);
+        }
+        return fitting;
+    }
+}
