@@ -2,6 +2,7 @@ package org.bellwether.server;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +35,11 @@ final class FrontEnds {
         var ports = new LinkedHashMap<String, ClientPort<?>>();
         listeners.forEach(each -> ports.put(each.protocol, each.frontEnd.clientPort()));
         return ports;
+    }
+
+    List<X509Certificate> clientAuthorities() {
+        return listeners.stream().flatMap(each -> each.frontEnd.clientAuthorities().stream())
+                .toList();
     }
 
     int openConnections() {

@@ -3,6 +3,7 @@ package org.bellwether.server;
 import io.netty.channel.IoEventLoop;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,6 +27,7 @@ import org.bellwether.api.Member;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.archive.backups.BackupChecks;
+import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.BackupService;
 import org.bellwether.archive.backups.FinalUpload;
 import org.bellwether.archive.exporting.Exports;
@@ -41,6 +43,7 @@ import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.SecuritySettings;
+import org.bellwether.frontend.tls.AuthorityExpiryCheck;
 import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.http.HttpServer;
 import org.bellwether.http.routes.NodeSecurity;
@@ -78,6 +81,7 @@ import org.bellwether.server.scrub.Scrub;
 import org.bellwether.server.transport.NettyTransport;
 import org.bellwether.server.transport.PeerSettings;
 import org.bellwether.storage.rocksdb.RocksStorage;
+import org.bellwether.text.SavedText;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -152,7 +156,7 @@ public final class Server implements AutoCloseable {
         transport.renewOpenLinksIf(() -> new PeerMessage.LinkRenewed()
                 .isKnownIn(folder.storage().metadata().version()));
         this.backups = new BackupService(store, store.committedLog(), loop);
-        this.selfChecks = selfChecksOf(store, tls);
+        this.selfChecks = selfChecksOf(store, tls, frontEnds);
         this.scrub = new Scrub(node.scrubTarget(), folder, loop, config.maintenance().scrubEvery());
         node.integrity().reportScrub(scrub::status);
         UncountedHeap.countIn(node.memory());
@@ -224,13 +228,27 @@ public final class Server implements AutoCloseable {
         http.reportMemory(config.memory().shares());
     }
 
-    private static SelfChecks selfChecksOf(NodeStore store, NodeTls tls) {
+    private static SelfChecks selfChecksOf(NodeStore store, NodeTls tls, FrontEnds frontEnds) {
         var checks = new SelfChecks(store);
         var ofBackups = new BackupChecks(store);
         checks.add(SelfCheck.BACKUP_KEY, ofBackups::keyProbe);
         checks.add(SelfCheck.BACKUP_LOCATION, ofBackups::locationProbe);
         checks.add(SelfCheck.TLS_CERT, tls::certificateProbe);
+        checks.add(SelfCheck.CA_EXPIRY, () -> authorityProbe(store, tls, frontEnds));
         return checks;
+    }
+
+    /// Returns null if the node trusts no CA, so that it needs no thread for the check.
+    private static @Nullable CheckProbe authorityProbe(NodeStore store, NodeTls tls,
+            FrontEnds frontEnds) {
+        var ofClients = frontEnds.clientAuthorities();
+        var bundle = store.settings().note(BackupNote.NAME).isEmpty()
+                ? ""
+                : SavedText.value(System.getenv().getOrDefault("AWS_CA_BUNDLE", ""));
+        return tls.current() == null && ofClients.isEmpty() && bundle.isEmpty()
+                ? null
+                : new AuthorityExpiryCheck(tls, ofClients, bundle,
+                        Instant.ofEpochMilli(store.clusterMillis()));
     }
 
     /// Starts a node from its data folder. Returns when the node takes part in the cluster and

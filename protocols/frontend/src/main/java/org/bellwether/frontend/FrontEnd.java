@@ -4,6 +4,8 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Function;
 import org.bellwether.api.Address;
 import org.bellwether.api.KeyValueStore;
@@ -36,6 +38,11 @@ public interface FrontEnd {
     /// @return the address with the real port, if port 0 was given
     /// @throws IOException if the port cannot be opened; the message names it
     Address bind(Address address, Sockets sockets) throws IOException;
+
+    /// Returns the CAs whose certificates authenticate clients.
+    default List<X509Certificate> clientAuthorities() {
+        return List.of();
+    }
 
     /// The node will stop soon, and still serves.
     default void onStopping() {}

@@ -14,9 +14,12 @@ public enum SelfCheck {
             "put the right file back; if the CA's key is lost, rotate the CA"),
     /// The configuration file is valid, and so are the files that a start reads.
     RESTART(5, "could not restart", "correct this before the node stops"),
-    /// The operator's certificate can be loaded, and its renewal is not overdue.
+    /// The operator's certificate can be loaded, and no renewal in its chain is overdue.
     TLS_CERT(1, "has a problem with its TLS certificate",
-            "replace the files of --tls-cert and --tls-key");
+            "replace the files of --tls-cert and --tls-key"),
+    /// No CA that the node trusts is about to expire.
+    CA_EXPIRY(5, "trusts a CA that expires soon or has expired",
+            "replace the file and restart the node, or use `bell ca rotate` for the cluster's CA");
 
     private final int intervalSeconds;
     private final String effect;

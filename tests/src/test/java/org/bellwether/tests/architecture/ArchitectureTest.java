@@ -420,7 +420,7 @@ class ArchitectureTest {
                     "jdk.jfr.."),
             module("server.declared").uses("server.folder", "archive.backups", "frontend",
                     "frontend.security", "frontend.tls", "request", "api").outside(JDK, SLF4J),
-            module("server").uses("node.integrity", "server.scrub")
+            module("server").uses("node.integrity", "server.scrub", "text")
                     .uses("api", "archive.backups", "archive.exporting", "checks", "frontend",
                             "frontend.connections", "frontend.loop", "frontend.security",
                             "frontend.tls", "http", "http.exchange", "http.routes", "jobs",

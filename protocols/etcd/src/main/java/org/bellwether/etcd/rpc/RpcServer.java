@@ -78,6 +78,11 @@ public final class RpcServer implements FrontEnd {
     }
 
     @Override
+    public List<X509Certificate> clientAuthorities() {
+        return tls.clientAuthorities();
+    }
+
+    @Override
     public Address bind(Address address, Sockets sockets) throws IOException {
         var bound = port.bind(address, new ServerBootstrap().group(host.loop())
                 .channelFactory(sockets.channels())

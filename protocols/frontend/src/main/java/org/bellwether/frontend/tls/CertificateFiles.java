@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +20,6 @@ import org.slf4j.LoggerFactory;
 /// as a client can connect with them. Until then the earlier ones stay in use.
 public final class CertificateFiles {
     private static final Logger log = LoggerFactory.getLogger(CertificateFiles.class);
-    private static final Duration WARNING_TIME = Duration.ofDays(7);
 
     private final Path certificateFile;
     private final Path keyFile;
@@ -29,14 +27,8 @@ public final class CertificateFiles {
     private volatile @Nullable String problem;
 
     /// @param content of both files
-    private record Loaded(List<String> content, ServerIdentity identity, Instant start,
-            Instant end) {
-        /// A short-lived certificate is always near its end, so a quarter of its lifetime suffices.
-        boolean isRenewalOverdue(Instant now) {
-            return now.plus(WARNING_TIME).isAfter(end)
-                    && now.plus(Duration.between(start, end).dividedBy(4)).isAfter(end);
-        }
-    }
+    private record Loaded(List<String> content, ServerIdentity identity,
+            List<X509Certificate> chain) {}
 
     /// @param certificateFile PEM: the certificate, then those of intermediate authorities
     /// @param keyFile         PEM, without a passphrase; it may be the same file
@@ -65,9 +57,8 @@ public final class CertificateFiles {
                 loaded = load(content);
                 log.info("loaded the new certificate in {}", certificateFile);
             }
-            problem = loaded.isRenewalOverdue(Instant.ofEpochMilli(nowMillis))
-                    ? "the certificate in " + certificateFile + " is valid until " + loaded.end()
-                    : null;
+            problem = CertificateExpiry.ofChain(loaded.chain(), certificateFile,
+                    Instant.ofEpochMilli(nowMillis));
         } catch (IOException unfit) {
             problem = unfit.getMessage() + "; the earlier certificate stays in use";
         }
@@ -94,9 +85,7 @@ public final class CertificateFiles {
                 throw new IOException("the key in " + keyFile
                         + " does not belong to the first certificate in " + certificateFile);
             }
-            return new Loaded(content, serve(key, chain.toArray(X509Certificate[]::new)),
-                    chain.getFirst().getNotBefore().toInstant(),
-                    chain.getFirst().getNotAfter().toInstant());
+            return new Loaded(content, serve(key, chain.toArray(X509Certificate[]::new)), chain);
         } catch (GeneralSecurityException unsupported) {
             throw new IOException("cannot sign with the " + key.getAlgorithm() + " key in "
                     + keyFile + "; use RSA, Ed25519, or EC on P-256, P-384 or P-521", unsupported);

@@ -1,5 +1,6 @@
 package org.bellwether.frontend.tls;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,5 +25,20 @@ class CertificateFilesTest {
         files.check();
         files.reload(overdue.toMillis());
         assertThrows(IOException.class, files::check);
+    }
+
+    @Test
+    void eachCaOfTheChainWarns(@TempDir Path dir) throws Exception {
+        var end = Instant.EPOCH.plus(Duration.ofDays(200));
+        var authority = OtherCertificate.create("secp256r1", "CN=middle", end, true);
+        var own = authority.issue("CN=localhost", end.plus(Duration.ofDays(200)));
+        var file = Files.writeString(dir.resolve("tls.pem"),
+                own.pem() + authority.certificatePem());
+        var files = new CertificateFiles(file, file);
+        files.reload(Duration.ofDays(169).toMillis());
+        files.check();
+        files.reload(Duration.ofDays(171).toMillis());
+        assertEquals("the CA \"CN=middle\" in " + file + " is valid until " + end,
+                assertThrows(IOException.class, files::check).getMessage());
     }
 }

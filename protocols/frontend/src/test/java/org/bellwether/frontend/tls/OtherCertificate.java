@@ -7,6 +7,7 @@ import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.util.Date;
+import java.util.Objects;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
@@ -38,6 +39,18 @@ public record OtherCertificate(String certificatePem, String keyPem) {
                 .build(new JcaContentSignerBuilder(signature).setProvider(provider)
                         .build(pair.getPrivate()));
         return new OtherCertificate(pem(certificate), pem(pair.getPrivate()));
+    }
+
+    /// Returns a certificate for the same key, which this CA has signed. Its key must be on a curve.
+    public OtherCertificate issue(String subject, Instant end) throws Exception {
+        var parsed = Pem.parse(pem());
+        var own = parsed.certificates().getFirst();
+        var certificate = new JcaX509v3CertificateBuilder(own.getSubjectX500Principal(),
+                BigInteger.TWO, Date.from(Instant.EPOCH), Date.from(end),
+                new X500Principal(subject), own.getPublicKey())
+                .build(new JcaContentSignerBuilder("SHA256withECDSA")
+                        .build(Objects.requireNonNull(parsed.key())));
+        return new OtherCertificate(pem(certificate), keyPem);
     }
 
     /// Returns the certificate and the key.
