@@ -1,5 +1,6 @@
 package org.bellwether.etcd;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +33,8 @@ public final class EtcdCluster implements AutoCloseable {
 
     public final LocalCluster nodes;
     private final EventLoops loops = EventLoops.open("etcd-test", 1);
-    private final ClusterSecurity security;
+    final ClusterSecurity security;
+    private final long clientBytesMax;
     private final List<FrontEnd> ports = new ArrayList<>();
     private final Map<LocalCluster.RunningNode, Gateway> gateways = new HashMap<>();
 
@@ -50,18 +52,34 @@ public final class EtcdCluster implements AutoCloseable {
         nodes = new LocalCluster(dir, RedisCommands.ALL, size, LocalCluster.STEADY,
                 MaintenanceConfig.DEFAULT, rulesVersion, _ -> new ThreadLoop(loop));
         security = new ClusterSecurity(loop, SecurityRecord.NONE, dir);
-        var anyPort = new Address("127.0.0.1", 0);
-        for (var node : nodes.nodes()) {
-            var port = EtcdPort.at(anyPort, null, List.of()).factory().apply(new FrontEnd.Host(
-                    node.node.store(), loop, security, new NodeTls(node.self.id(), List.of())));
-            port.clientPort().share(ClientDescriptors.ofProcess(),
-                    new ClientMemory(clientBytesMax, List.of()));
-            ports.add(port);
-            gateways.put(node, new Gateway(port.bind(anyPort, loops.openSockets(0))));
-        }
+        this.clientBytesMax = clientBytesMax;
+        for (var node : nodes.nodes())
+            openPort(node);
         nodes.awaitReady();
         Await.eagerly("the version of the rules", () -> nodes.nodes().stream()
                 .allMatch(node -> node.metadata().version() == rulesVersion));
+    }
+
+    private void openPort(LocalCluster.RunningNode node) throws IOException {
+        var anyPort = new Address("127.0.0.1", 0);
+        var port = EtcdPort.at(anyPort, null, List.of()).factory().apply(new FrontEnd.Host(
+                node.node.store(), loops.next(), security, new NodeTls(node.self.id(), List.of())));
+        port.clientPort().share(ClientDescriptors.ofProcess(),
+                new ClientMemory(clientBytesMax, List.of()));
+        ports.add(port);
+        gateways.put(node, new Gateway(port.bind(anyPort, loops.openSockets(0))));
+    }
+
+    /// Stops all nodes, and then starts them with new ports.
+    void restart() throws Exception {
+        CompletableFuture.runAsync(() -> ports.forEach(FrontEnd::close), loops.next()).join();
+        ports.clear();
+        var stopped = nodes.nodes();
+        for (var node : stopped)
+            node.stop();
+        for (var node : stopped)
+            openPort(nodes.start(node.self));
+        nodes.awaitReady();
     }
 
     /// Returns one node whose clients may use so much memory.

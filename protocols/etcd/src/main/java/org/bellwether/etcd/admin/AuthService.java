@@ -74,7 +74,9 @@ public final class AuthService {
                     switch (answer) {
                         case ClusterSecurity.Answer.Welcome(var login) ->
                             rpc.answer(AuthenticateResponse.newBuilder().setHeader(node.header())
-                                    .setToken(security.tokenOf(login)).build());
+                                    .setToken(security.tokenOf(login, node.store().clusterMillis(),
+                                            true))
+                                    .build());
                         case ClusterSecurity.Answer.Wrong _ ->
                             throw RpcError.Known.WRONG_PASSWORD.error();
                         case ClusterSecurity.Answer.Busy _ ->

@@ -44,7 +44,8 @@ final class RpcClient implements ClientConnection {
     private long readNanos;
     /// The last token that was right; empty for a certificate.
     private String token = "";
-    private long checkedNanos;
+    /// In the cluster's time.
+    private long checkedMillis;
     private @Nullable UserStore user;
     private boolean hasCalled;
     private boolean isFlushDue;
@@ -83,20 +84,38 @@ final class RpcClient implements ClientConnection {
         if (!needsLogin || security.settings() == null) return storeOf(security.stranger());
         var shown = given == null ? "" : given.toString();
         var known = user;
-        if (known != null && hasLoggedIn()
-                && System.nanoTime() - checkedNanos < LOGIN_CHECK.toNanos()
+        if (known != null && hasLoggedIn() && !isCheckDue()
                 && MessageDigest.isEqual(shown.getBytes(UTF_8), token.getBytes(UTF_8)))
             return known;
-        var login = shown.isEmpty() ? certifiedLogin() : security.logInWithToken(shown);
+        var login = shown.isEmpty() ? certifiedLogin() : server.tokens().use(shown);
         if (login == null) {
-            if (!shown.isEmpty()) throw RpcError.Known.INVALID_TOKEN.error();
+            if (!shown.isEmpty()) throw refusalOfToken().error();
             if (security.requiresLogin()) throw RpcError.Known.NO_USER.error();
             return storeOf(security.stranger());
         }
         token = shown;
-        checkedNanos = System.nanoTime();
+        checkedMillis = server.host().store().clusterMillis();
         user = storeOf(login);
         return user;
+    }
+
+    private boolean isCheckDue() {
+        return Math.abs(server.host().store().clusterMillis() - checkedMillis) >= LOGIN_CHECK
+                .toMillis();
+    }
+
+    /// A node that is behind may lack the token's renewal, so its client should try another node.
+    private RpcError.Known refusalOfToken() {
+        return server.host().store().node().notReady() == null
+                ? RpcError.Known.INVALID_TOKEN
+                : RpcError.Known.NO_LEADER;
+    }
+
+    /// A client that only watches or renews a lease needs its token again after a failover.
+    void renewTokenOfOpenCalls() {
+        if (token.isEmpty() || calls.isEmpty() || !hasLoggedIn() || !isCheckDue()) return;
+        if (server.tokens().use(token) != null)
+            checkedMillis = server.host().store().clusterMillis();
     }
 
     private UserStore storeOf(Login login) {

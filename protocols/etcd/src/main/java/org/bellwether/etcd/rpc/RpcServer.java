@@ -42,6 +42,7 @@ public final class RpcServer implements FrontEnd {
     private final TlsProfile tls;
     private final ClientPort<RpcClient> port;
     private final WriteQueue writes;
+    private final TokenRenewals tokens;
     private final LeaderRequirement leaderRequirement = new LeaderRequirement(System.nanoTime());
     private @Nullable ScheduledFuture<?> periodicCheck;
 
@@ -53,6 +54,7 @@ public final class RpcServer implements FrontEnd {
         this.port = new ClientPort<>("etcd clients", host.store().limits().httpConnectionsMax(),
                 Math.min(Limits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes()));
         this.writes = new WriteQueue(host.store(), host.loop(), port.memory());
+        this.tokens = new TokenRenewals(host.store(), host.security());
         port.requireLoginIf(host.security()::requiresLogin);
     }
 
@@ -62,6 +64,10 @@ public final class RpcServer implements FrontEnd {
 
     RpcRoutes routes() {
         return routes;
+    }
+
+    TokenRenewals tokens() {
+        return tokens;
     }
 
     WriteQueue writes() {
@@ -119,6 +125,7 @@ public final class RpcServer implements FrontEnd {
         for (var client : port.connections()) {
             if (unmet != null) client.failStreamsThatRequireLeader(unmet);
             client.evictIfStalled(nowNanos);
+            client.renewTokenOfOpenCalls();
             // A snapshot keeps old values for as long as it runs, and writes may need their memory.
             if (client.hasNotReadFor(SILENCE_MAX, nowNanos))
                 client.abort();
@@ -128,6 +135,7 @@ public final class RpcServer implements FrontEnd {
         }
         port.memory().evictIfOverLimit();
         port.logRefusals();
+        tokens.save();
     }
 
     @Override

@@ -162,24 +162,33 @@ public final class ClusterSecurity implements AutoCloseable {
     }
 
     /// Returns a [token][LoginTokens] for a client that has just [logged in][#logIn].
-    public String tokenOf(Login login) {
+    ///
+    /// @param nowMillis the cluster's time
+    public String tokenOf(Login login, long nowMillis, boolean isRenewable) {
         var secret = logins.entrySet().stream().filter(each -> each.getValue().equals(login))
                 .map(each -> each.getKey().hash().hash()).findFirst().orElse(Bytes.EMPTY);
-        return LoginTokens.create(Objects.requireNonNull(settings).authority(), login.user(),
-                secret,
-                System.currentTimeMillis());
+        var claim = new LoginTokens.Claim(login.user(),
+                nowMillis + LoginTokens.LIFETIME.toMillis(), isRenewable);
+        return LoginTokens.create(Objects.requireNonNull(settings).authority(), claim, secret);
     }
 
     /// Returns whether a token is well-formed and its time is not over. It may still be wrong.
-    public static boolean isInItsTime(String token) {
-        return LoginTokens.userOf(token, System.currentTimeMillis()) != null;
+    public static boolean isInItsTime(String token, long nowMillis) {
+        var claim = LoginTokens.claimOf(token);
+        return claim != null && claim.endMillis() > nowMillis;
     }
 
     /// Returns null if the token is wrong, or has ended.
-    public @Nullable Login logInWithToken(String token) {
+    public @Nullable Login logInWithToken(String token, long nowMillis) {
+        return isInItsTime(token, nowMillis) ? logInWithTokenOfAnyAge(token) : null;
+    }
+
+    /// Like [#logInWithToken], for a caller that has checked the token's time itself.
+    public @Nullable Login logInWithTokenOfAnyAge(String token) {
         var now = settings;
-        var name = LoginTokens.userOf(token, System.currentTimeMillis());
-        if (now == null || name == null) return null;
+        var claim = LoginTokens.claimOf(token);
+        if (now == null || claim == null) return null;
+        var name = claim.user();
         var user = now.user(name);
         for (var authority : now.authorities()) {
             if (name.equals(NODE_USER) && LoginTokens.isSigned(token, authority, Bytes.EMPTY))

@@ -10,25 +10,31 @@ import org.jspecify.annotations.Nullable;
 
 /// Tokens that stand for a login, on every node and without a record of them. A token is
 /// `USER.END.SIGNATURE`. The signature covers the hash of the password, so the token ends with that.
-final class LoginTokens {
-    private static final Duration LIFETIME = Duration.ofDays(1);
+///
+/// `END` is in the cluster's time. A leading zero marks a token that the etcd port may renew. Earlier
+/// binaries accept such a token until its `END`, like any other.
+public final class LoginTokens {
+    public static final Duration LIFETIME = Duration.ofDays(1);
 
     private LoginTokens() {}
 
+    /// What a token says about itself, before its signature is checked.
+    public record Claim(String user, long endMillis, boolean isRenewable) {}
+
     /// @param secret the hash of the user's password; empty for a node
-    static String create(Authority authority, String user, Bytes secret, long nowMillis) {
-        var claim = user + "." + (nowMillis + LIFETIME.toMillis());
-        return claim + "." + sign(authority, claim, secret);
+    static String create(Authority authority, Claim claim, Bytes secret) {
+        var text = claim.user() + (claim.isRenewable() ? ".0" : ".") + claim.endMillis();
+        return text + "." + sign(authority, text, secret);
     }
 
-    /// Returns the user that a token claims to be; null if it is malformed, or its time is over.
-    static @Nullable String userOf(String token, long nowMillis) {
+    /// Returns null if the token is malformed.
+    public static @Nullable Claim claimOf(String token) {
         int signature = token.lastIndexOf('.');
         int end = token.lastIndexOf('.', signature - 1);
         if (end < 1) return null;
         var millis = token.substring(end + 1, signature);
-        return millis.matches("[0-9]{1,18}") && Long.parseLong(millis) > nowMillis
-                ? token.substring(0, end)
+        return millis.matches("[0-9]{1,18}")
+                ? new Claim(token.substring(0, end), Long.parseLong(millis), millis.startsWith("0"))
                 : null;
     }
 

@@ -64,7 +64,8 @@ public final class ConnectionLogin {
         var given = request.headers().get(HttpHeaderNames.AUTHORIZATION);
         if (given == null || invitation(request) != null) return stranger;
         var token = token(request);
-        if (token != null && !ClusterSecurity.isInItsTime(token)) return null;
+        if (token != null && !ClusterSecurity.isInItsTime(token, store.clusterMillis()))
+            return null;
         return hasLoggedIn() && isKnown(given) ? user : null;
     }
 
@@ -105,7 +106,7 @@ public final class ConnectionLogin {
         var given = String.valueOf(request.headers().get(HttpHeaderNames.AUTHORIZATION));
         var token = token(request);
         if (token != null) {
-            var login = security.logInWithToken(token);
+            var login = security.logInWithToken(token, store.clusterMillis());
             if (login != null) accept(given, login);
             done.accept(login == null ? RouteAccess.unauthorized("the token has expired") : null);
             return;

@@ -44,6 +44,7 @@ public record SessionRoutes(ClusterSecurity security) {
         var client = exchange.store();
         if (client.login().user().isEmpty() || ConnectionLogin.token(exchange.head()) != null)
             throw BadRequest.of("a token is given for the password of a user");
-        exchange.answer(describe(client).with("token", security.tokenOf(client.login())).reply());
+        var token = security.tokenOf(client.login(), client.clusterMillis(), false);
+        exchange.answer(describe(client).with("token", token).reply());
     }
 }
