@@ -264,3 +264,12 @@ groups:
         annotations:
           summary: "the node at {{ $labels.instance }} has not completed a scrub in time"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherscruboverdue
+
+      # NTP needs some time after a boot.
+      - alert: BellwetherClockWrong
+        expr: abs(bellwether_clock_offset_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the clock of the node at {{ $labels.instance }} differs from the cluster's date"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherclockwrong

@@ -28,6 +28,7 @@ import org.bellwether.simulation.clients.Pipelines;
 import org.bellwether.simulation.clients.ScriptWorkload;
 import org.bellwether.simulation.clients.TxnClients;
 import org.bellwether.simulation.clients.Workload;
+import org.bellwether.simulation.cluster.BinaryVersions;
 import org.bellwether.simulation.cluster.DiskDamage;
 import org.bellwether.simulation.cluster.FaultInjector;
 import org.bellwether.simulation.cluster.SimulatedNetwork;
@@ -158,7 +159,10 @@ public final class Simulation {
         if (language == null && has(ClientKind.SCRIPTS)) workload.useScripts();
         var ofAccounts = chance.split();
         this.pipelines = new Pipelines(world, chance.split(), nodes);
-        this.wallClocks = new WallClocks(world, chance.split(), clocks);
+        this.wallClocks = new WallClocks(world, chance.split(), clocks,
+                plan.scenario() == null && plan.versions().equals(BinaryVersions.NEWEST)
+                        ? plan.nodes()
+                        : 0);
         this.accounts = new Accounts(world, ofAccounts, nodes, invariants, wallClocks);
         this.scriptWorkload = language == null
                 ? null
@@ -245,6 +249,12 @@ public final class Simulation {
 
     private void injectRandomFaults() {
         startClients();
+        var minority = wallClocks.minority();
+        if (minority != null) {
+            faultInjector.keepVotersAndClocks();
+            minority.start(invariants.tables()::hasDates);
+            invariants.tables().onStamp(stamp -> minority.check(stamp, plan.clockDriftPerMille()));
+        }
         if (!isHealthy) faultInjector.start();
         if (jobClients != null) jobClients.disturb();
         // Runs with collections are shorter, so that they take no more processor time.

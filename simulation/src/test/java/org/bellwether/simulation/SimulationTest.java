@@ -33,7 +33,8 @@ class SimulationTest {
             FaultCounts.Kind.LOST_WRITES, FaultCounts.Kind.TORN_WRITES, FaultCounts.Kind.LOST_NAMES,
             FaultCounts.Kind.CRASHED_IN_DISK_TASK, FaultCounts.Kind.PAUSES,
             FaultCounts.Kind.CLOCK_JUMPS, FaultCounts.Kind.WALL_CLOCK_JUMPS,
-            FaultCounts.Kind.STOPPED_WALL_CLOCKS, FaultCounts.Kind.DATES_PASSED,
+            FaultCounts.Kind.STOPPED_WALL_CLOCKS, FaultCounts.Kind.WRONG_CLOCKS,
+            FaultCounts.Kind.DATES_PASSED,
             FaultCounts.Kind.UPGRADES, FaultCounts.Kind.PROGRAMS,
             FaultCounts.Kind.COLLECTION_REQUESTS, FaultCounts.Kind.LARGE_COLLECTIONS,
             FaultCounts.Kind.WAITS_SERVED, FaultCounts.Kind.WAITS_UNKNOWN,
@@ -119,6 +120,22 @@ class SimulationTest {
     @Test
     void aSkipOfTheClockForgetsNoOutcome() {
         ScenarioRuns.assertRealCodePasses(TimeScenarios.CLOCK_SKIP);
+    }
+
+    @Test
+    void downtimeCountsOnceAMajorityAgrees_unlessThatEndsALaterTtl() {
+        ScenarioRuns.assertRealCodePasses(TimeScenarios.LATE_DOWNTIME);
+        ScenarioRuns.assertRealCodePasses(TimeScenarios.TTL_BEFORE_AGREEMENT);
+    }
+
+    @Test
+    void aWrongClockIsOutvotedAndReported() {
+        ScenarioRuns.assertRealCodePasses(TimeScenarios.FAST_LEADER);
+    }
+
+    @Test
+    void aCorrectedClockExpiresNoKeyOfASingleNode() {
+        ScenarioRuns.assertRealCodePasses(TimeScenarios.CORRECTED_CLOCK);
     }
 
     @Test

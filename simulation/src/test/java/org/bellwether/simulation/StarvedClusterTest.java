@@ -6,10 +6,14 @@ import static org.bellwether.simulation.world.World.MILLI;
 import static org.bellwether.simulation.world.World.SECOND;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +98,37 @@ class StarvedClusterTest {
             cluster.expect("another node leads",
                     cluster.holdsWithin(11 * SECOND, () -> cluster.leaderBut(leader) >= 0));
         });
+    }
+
+    @Test
+    void aPatientWriteOutlastsAThrottledElection() {
+        play(cluster -> {
+            var outcome = writeAfterLossOfLeader(cluster, false);
+            cluster.expect("it is applied", cluster.holdsWithin(20 * SECOND, outcome::isDone)
+                    && outcome.join() instanceof Outcome.Applied);
+        });
+    }
+
+    @Test
+    void aPatientWriteFailsWithoutAQuorum_alsoOnAThrottledNode() {
+        play(cluster -> {
+            var outcome = writeAfterLossOfLeader(cluster, true);
+            cluster.expect("it fails", cluster.holdsWithin(17 * SECOND, outcome::isDone)
+                    && !(outcome.join() instanceof Outcome.Applied));
+        });
+    }
+
+    private CompletableFuture<Outcome> writeAfterLossOfLeader(ScriptedCluster cluster,
+            boolean losesQuorum) {
+        cluster.running().forEach(node -> throttle(cluster, node, new Throttle(25, 75)));
+        work(cluster, 3);
+        int follower = cluster.after(leader);
+        cluster.isolate(losesQuorum ? follower : leader);
+        var outcome = new CompletableFuture<Outcome>();
+        var timeout = Duration.ofSeconds(5);
+        cluster.node(follower).onLoop(node -> node.store().write(new Command.Put(KEY, KEY),
+                timeout, PatientCaller.of(timeout.toNanos(), outcome::complete)));
+        return outcome;
     }
 
     @Test

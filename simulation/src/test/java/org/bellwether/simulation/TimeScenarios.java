@@ -3,6 +3,7 @@ package org.bellwether.simulation;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -28,6 +29,22 @@ final class TimeScenarios {
     /// The nodes restart with wall clocks that are hours ahead, and a client repeats a write.
     static final Scenario CLOCK_SKIP = Scenario.of("skip of the wall clock",
             TimeScenarios::repeatAfterSkip);
+    /// After a long downtime, one of the first two nodes has a clock in the past.
+    static final Scenario LATE_DOWNTIME = Scenario.of("late agreement on downtime",
+            cluster -> agreeLate(cluster, false));
+
+    /// The same, and a client sets a TTL before the third node is back.
+    static final Scenario TTL_BEFORE_AGREEMENT = Scenario.of("TTL before the agreement",
+            cluster -> agreeLate(cluster, true));
+
+    /// The leader's clock is a day ahead for a while.
+    static final Scenario FAST_LEADER = Scenario.of("leader with a fast clock",
+            TimeScenarios::leadWithFastClock);
+
+    /// The only node boots with a clock in the past, and then with a right one.
+    static final Scenario CORRECTED_CLOCK = Scenario
+            .of("corrected clock of a single node", TimeScenarios::correctByRestart).withNodes(1);
+
     /// The monotonic clock of the leader jumps ahead while a lease runs out.
     static final Scenario CLOCK_JUMPS = Scenario.of("jumps of the monotonic clock",
             TimeScenarios::jumpDuringLease);
@@ -87,6 +104,72 @@ final class TimeScenarios {
                 () -> !cluster.invariants.tables().rows().containsKey(KEY));
         if (!cluster.write(cluster.awaitLeader(), once).at().equals(first.at()))
             cluster.world.violated("a repeated write has run twice after a skip of the clock");
+    }
+
+    private static void agreeLate(ScriptedCluster cluster, boolean setsTtl) {
+        var tables = cluster.invariants.tables();
+        var hour = Expiry.after(Duration.ofHours(1));
+        var later = Bytes.utf8("later");
+        cluster.write(cluster.awaitLeader(), new Command.Put(KEY, KEY, hour));
+        cluster.pass(World.SECOND);
+        for (var node : cluster.nodes) {
+            cluster.stop(node.index());
+            node.setWallClock(Duration.ofHours(node.index() == 0 ? -400_000 : 3).toMillis());
+        }
+        cluster.start(0);
+        cluster.start(1);
+        cluster.write(cluster.awaitLeader(),
+                new Command.Put(later, later, setsTtl ? hour : Expiry.NEVER));
+        if (tables.isGone(KEY) || !tables.stamp().doubt().isUnconfirmed())
+            cluster.world.violated("one clock has decided the downtime");
+        cluster.start(2);
+        cluster.await("the voters agree", () -> !tables.stamp().doubt().isUnconfirmed());
+        if (tables.isGone(later)) cluster.world.violated("downtime has ended a later TTL");
+        if (!setsTtl && !tables.isGone(KEY)) cluster.world.violated("downtime has not counted");
+        // A run ends when no key has a TTL.
+        for (var key : List.of(KEY, later))
+            cluster.write(cluster.awaitLeader(), new Command.Put(key, key));
+    }
+
+    private static void leadWithFastClock(ScriptedCluster cluster) {
+        int leader = cluster.awaitLeader();
+        cluster.write(leader, new Command.Put(KEY, KEY));
+        cluster.write(leader, new Command.Put(KEY, KEY,
+                new Expiry.At(loggedDate(cluster) + Duration.ofHours(1).toMillis())));
+        cluster.node(leader).setWallClock(Duration.ofDays(1).toMillis());
+        cluster.pass(5 * World.SECOND);
+        requireWarning(cluster, "its clock is 24 hours ahead", true);
+        if (cluster.invariants.tables().isGone(KEY))
+            cluster.world.violated("one clock has expired a key");
+        cluster.write(leader, new Command.Put(KEY, KEY));
+        cluster.node(leader).setWallClock(0);
+        cluster.pass(3 * World.SECOND);
+        requireWarning(cluster, "clock", false);
+    }
+
+    private static void requireWarning(ScriptedCluster cluster, String text, boolean isExpected) {
+        cluster.running().forEach(index -> cluster.node(index).onLoop(node -> {
+            var warnings = node.store().cluster().warnings();
+            if (warnings.toString().contains(text) != isExpected)
+                cluster.world.violated("a node has the warnings " + warnings);
+        }));
+        cluster.pass(10 * World.MILLI);
+    }
+
+    private static void correctByRestart(ScriptedCluster cluster) {
+        var other = Bytes.utf8("other");
+        cluster.write(cluster.awaitLeader(),
+                new Command.Put(KEY, KEY, Expiry.after(Duration.ofDays(30))));
+        for (int days : new int[]{-19_000, 0, 31}) {
+            if (cluster.invariants.tables().isGone(KEY))
+                cluster.world.violated("a correction has counted as downtime");
+            cluster.stop(0);
+            cluster.node(0).setWallClock(Duration.ofDays(days).toMillis());
+            cluster.start(0);
+            cluster.write(cluster.awaitLeader(), new Command.Put(other, other));
+        }
+        if (!cluster.invariants.tables().isGone(KEY))
+            cluster.world.violated("downtime has not counted");
     }
 
     /// Each jump is short, because a long one would earn the lease an equally long grace period.

@@ -86,6 +86,7 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new PeerMessage.JobsRecorded(List.of(1L)),
                 new PeerMessage.Integrity(new NodeIntegrity(NodeIntegrity.TableState.CORRUPT,
                         new ScrubStatus(true, false, 1, 2, 3))),
+                new PeerMessage.ClockRequest(1), new PeerMessage.ClockReply(1, 2),
                 new PeerMessage.Withdrawal(1, List.of(2)),
                 new PeerMessage.ExecutionTimes(1, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
     }

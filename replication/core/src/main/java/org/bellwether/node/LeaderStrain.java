@@ -35,6 +35,7 @@ final class LeaderStrain {
     private int ticksLeft;
     /// Excludes missed ticks, because regular pauses could otherwise hide each tick that counts.
     private long slowedTicks;
+    private long uncountedTicks;
 
     LeaderStrain(NodeSettings settings, NodeContext context, Transport transport,
             Throttling throttling) {
@@ -56,6 +57,7 @@ final class LeaderStrain {
     /// Warns of throttling. It counts missed ticks too, because [#onHeartbeat] is late on such a
     /// node.
     void onTick(Raft raft, int rulesVersion) {
+        if (ticksLeft > 0 || throttling.isThrottled()) uncountedTicks += throttling.missedTicks();
         ticksLeft = Math.max(0, ticksLeft - throttling.missedTicks());
         ticksSinceWarning += 1L + throttling.missedTicks();
         var leader = raft.leader();
@@ -104,7 +106,16 @@ final class LeaderStrain {
     boolean skipsTick(Raft raft) {
         if (ticksLeft == 0) return false;
         ticksLeft--;
-        return ++slowedTicks % SLOWDOWN != 0 && strained != null
+        boolean skips = ++slowedTicks % SLOWDOWN != 0 && strained != null
                 && strained.equals(raft.leader()) && (raft.leads() || transport.isLinked(strained));
+        if (skips) uncountedTicks++;
+        return skips;
+    }
+
+    /// Returns by how many ticks strain and throttling have put off an election since the last call.
+    long takeUncountedTicks() {
+        long ticks = uncountedTicks;
+        uncountedTicks = 0;
+        return ticks;
     }
 }

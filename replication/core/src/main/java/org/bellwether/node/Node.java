@@ -24,6 +24,7 @@ import org.bellwether.node.queues.QueueReports;
 import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.shutdown.GracefulShutdown;
+import org.bellwether.node.time.ClockReports;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.TableDamage;
 import org.jspecify.annotations.Nullable;
@@ -273,6 +274,10 @@ public final class Node {
 
     public Redelivery redelivery() {
         return wiring.redelivery;
+    }
+
+    public ClockReports clocks() {
+        return wiring.time.reports();
     }
 
     public PeerIntegrity integrity() {

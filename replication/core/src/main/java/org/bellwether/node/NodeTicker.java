@@ -42,7 +42,7 @@ final class NodeTicker {
         this.raft = driver.raft();
         this.timer = wiring.timer;
         this.heartbeatTicks = config.ticks(config.heartbeat());
-        // PauseGrace takes an election timeout without a heartbeat for a pause of the process.
+        // PauseGrace takes an election timeout without a tick for a pause of the process.
         this.dormantTicks = Math.min(config.ticks(DORMANT_SLEEP_MAX),
                 config.ticks(config.electionTimeout()) * 3 / 4);
         this.ticksUntilHeartbeat = heartbeatTicks;
@@ -55,6 +55,7 @@ final class NodeTicker {
 
     private void tick() {
         if (wiring.context.raft() == null) return;
+        wiring.pauses.onTick(wiring.loop.nanoTime());
         if (isDormant) ticksUntilHeartbeat = Math.min(ticksUntilHeartbeat, heartbeatTicks);
         if (--ticksUntilHeartbeat > 0) {
             timer.scheduleIn(1);
@@ -117,6 +118,7 @@ final class NodeTicker {
     /// Advances the parts that measure time in ticks.
     private void countSleptTick(long dueNanos) {
         if (wiring.context.raft() == null) return;
+        wiring.pauses.onTick(dueNanos);
         ticksUntilHeartbeat--;
         wiring.cluster.onSleptTick(raft, dueNanos);
         // These two count ticks to notice the silence of peers.
@@ -159,8 +161,9 @@ final class NodeTicker {
             driver.strain().onHeartbeat(raft);
         wiring.assembler.onHeartbeat(now);
         wiring.broadcast.onHeartbeat(raft);
-        wiring.grace.onHeartbeat(now);
-        wiring.progress.onHeartbeat(raft, now);
+        wiring.time.onHeartbeat(raft, now);
+        wiring.grace.onHeartbeat();
+        wiring.progress.onHeartbeat(raft, now, driver.strain().takeUncountedTicks());
         var check = new TimeoutCheck(now, wiring.progress.stalledNanos());
         if (!wiring.grace.isActive(now)) {
             wiring.writes.expire(raft, check);

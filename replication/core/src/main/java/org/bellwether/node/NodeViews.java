@@ -85,6 +85,7 @@ final class NodeViews {
         boolean isNewest = machine.version() >= machine.versionMax();
         var view = cluster.view(raft, reads.freshAsOfNanos());
         var warnings = new ArrayList<>(view.warnings());
+        warnings.addAll(time.reports().warnings());
         if (machine.version() < RulesVersion.V6 && !machine.isNew()
                 && !joined.placement().equals(Placement.NONE)) {
             warnings.add(joined.name() + ": --zone, --preferred-leader and --standby have no effect"

@@ -31,6 +31,7 @@ import org.bellwether.node.log.UnsyncedEntries;
 import org.bellwether.node.loop.GuardedLoop;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.loop.Pauses;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderPreference;
 import org.bellwether.node.membership.MemberHeaps;
@@ -78,6 +79,7 @@ final class NodeWiring {
     final Loop loop;
     final InvariantChecks checks;
     final TickTimer timer;
+    final Pauses pauses;
     final MemoryAccount memory;
     final MemberHeaps heaps;
     private final MessageVersionCheck versions;
@@ -121,6 +123,7 @@ final class NodeWiring {
         this.loop = new GuardedLoop(parts.platform().loop(), node::halt);
         this.checks = parts.replaceable().checks().apply(node::halt);
         this.timer = new TickTimer(loop, settings.cluster().tick());
+        this.pauses = new Pauses(settings.cluster().tick());
         var platform = parts.platform().withLoop(loop);
         var self = settings.self();
         var limits = settings.limits();
@@ -143,13 +146,15 @@ final class NodeWiring {
         // The log, the storage and the membership.
         this.events = new EventLog(Limits.EVENTS_MAX, platform.wallMillis());
         this.logWriter = new LogWriter(parts.log(), platform.disk(), loop, node::halt);
+        logWriter.excuse(pauses);
         var unsynced = new UnsyncedEntries(local.storage());
         this.logApplier = new LogApplier(local.storage(), loop, limits, logWriter, cycles::apply);
         this.maintenance = new StateMaintenance(settings, platform, local, transport, logWriter,
                 unsynced,
                 new RepairParts(replaceable.checksumQuorum(), parts.wrongTables(), logApplier),
                 context, events, cycles, cycles::snapshotInstalled);
-        this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context);
+        this.time = new ClusterTime(settings, platform, local, transport, context,
+                cycles::hasEntryUnderWay);
         this.expired = new ExpiredRows(settings, local, context, time, maintenance.flushedKeys());
         this.cluster = new ClusterMonitor(settings, loop, local.storage(), transport, context,
                 events, logWriter, maintenance);
@@ -173,12 +178,13 @@ final class NodeWiring {
                 new Watches(local.machine(), loop, context,
                         new Watches.Host(cycles::store, node::whyNotReady,
                                 limits.pendingReadsMax())));
-        this.terms = new TermChanges(settings, platform, local, context, events, time, expired, cluster, writes, replaceable.voters());
+        this.terms = new TermChanges(settings, platform, local, context, events, time, expired,
+                cluster, writes, replaceable.voters());
         this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
                 time, cluster, maintenance, writes, reads, logWriter, unsynced);
 
         // Features that are built on writes and reads.
-        this.grace = new PauseGrace(settings.cluster());
+        this.grace = new PauseGrace(settings.cluster(), pauses);
         var waitHost = new NodeWaitHost(self, transport, deadlines, context, terms, writes, cluster,
                 cycles::store);
         this.waits = new Waits(
@@ -276,6 +282,11 @@ final class NodeWiring {
             return waits.mayPass(pop, entry);
         }
 
+        /// Downtime must not count against a TTL that such an entry sets.
+        boolean hasEntryUnderWay() {
+            return writes.hasEntryUnderWay();
+        }
+
         void popExceededLimit() {
             redelivery.onOverLimit();
         }
@@ -304,6 +315,11 @@ final class NodeWiring {
         public Limits writeLimits() {
             // A leader without tables must keep the writes of other nodes for its successor.
             return executesOnLeader() || lacksTables() ? heaps.writeLimits() : settings.limits();
+        }
+
+        @Override
+        public Pauses pauses() {
+            return pauses;
         }
 
         @Override

@@ -53,6 +53,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                     time.received(driver.raft(), from, status);
                 }
                 case PeerMessage.Integrity state -> maintenance.integrity().received(from, state);
+                case PeerMessage.OfClocks about -> time.wallClocks().received(from, about);
                 case PeerMessage.Published published -> broadcast.received(from, published);
                 case PeerMessage.PublishedCount count -> broadcast.received(from, count);
                 case PeerMessage.Notice notice -> broadcast.received(from, notice);
@@ -97,6 +98,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 || message instanceof PeerMessage.Heaps || message instanceof PeerMessage.Notice
                 || message instanceof PeerMessage.PublishedCount
                 || message instanceof PeerMessage.Integrity
+                || message instanceof PeerMessage.OfClocks
                 || message instanceof PeerMessage.WaitRequests sent && sent.requests().isEmpty();
     }
 
@@ -115,6 +117,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
             writes.linkReplaced(peer);
             driver.handle(new Event.Connected(peer));
             maintenance.connected(peer);
+            time.wallClocks().linkOpened(peer);
             redelivery.failures().connected(peer);
             redelivery.stops().connected(peer);
         });
@@ -150,6 +153,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
     public void outgoingOpened(NodeId peer) {
         onLinkChange(() -> {
             broadcast.linkOpened(peer);
+            time.wallClocks().linkOpened(peer);
             maintenance.integrity().linkOpened(peer);
         });
     }

@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// To apply an entry is progress. So is a leader that a majority confirms, because a script or a
 /// large entry can take longer than a timeout. That does not hold while entries wait for a disk
 /// that is slow or full, or once the same work has waited for the longest timeout.
+///
+/// A request must outlast an election, so the time that Raft leaves out for [LeaderStrain] does not
+/// count here either, up to a limit.
 final class QuorumProgress {
+
+    private static final int EXCUSED_ELECTION_TIMEOUTS_MAX = 10;
     private final NodeWiring node;
     private final NodeParts parts;
-    private final long pauseNanosMax;
+    private final long tickNanos;
+    private final long excusedNanosMax;
     private final long stuckNanosMax;
     private long checkedNanos;
     private long appliedIndex;
@@ -26,11 +32,17 @@ final class QuorumProgress {
     /// For how long the same entry or write has been the next one.
     private long stuckNanos;
     private long stalledNanos;
+    /// Left out of [#stalledNanos].
+    private long excusedNanos;
 
     QuorumProgress(NodeParts parts, NodeWiring node) {
         this.parts = parts;
         this.node = node;
-        this.pauseNanosMax = parts.settings().cluster().electionTimeout().toNanos();
+        var election = parts.settings().cluster().electionTimeout();
+        this.tickNanos = parts.settings().cluster().tick().toNanos();
+        this.excusedNanosMax = EXCUSED_ELECTION_TIMEOUTS_MAX * election.toNanos();
+        // A pause of this process says little about the quorum.
+        node.pauses.listen(election, pause -> checkedNanos += pause - election.toNanos());
         this.stuckNanosMax = Duration.ofMillis(parts.settings().limits().timeoutMillisMax())
                 .toNanos();
         this.checkedNanos = parts.platform().loop().nanoTime();
@@ -41,9 +53,8 @@ final class QuorumProgress {
         return stalledNanos;
     }
 
-    void onHeartbeat(Raft raft, long nowNanos) {
-        // A pause of this process says little about the quorum.
-        long elapsedNanos = Math.min(nowNanos - checkedNanos, pauseNanosMax);
+    void onHeartbeat(Raft raft, long nowNanos, long uncountedTicks) {
+        long elapsedNanos = Math.max(0, nowNanos - checkedNanos);
         long applied = parts.state().storage().appliedIndex();
         long blocked = node.writes.blockedWrite();
         var freshAsOf = node.reads.freshAsOfNanos();
@@ -55,7 +66,10 @@ final class QuorumProgress {
         boolean isConfirmed = !Objects.equals(freshAsOf, freshAsOfNanos);
         boolean progresses = reachesLeader(raft)
                 && (hasApplied || isWorking(raft, applied, isConfirmed));
-        stalledNanos = progresses ? 0 : stalledNanos + elapsedNanos;
+        long excused = Math.min(Math.min(uncountedTicks * tickNanos, elapsedNanos),
+                excusedNanosMax - excusedNanos);
+        excusedNanos = progresses ? 0 : excusedNanos + excused;
+        stalledNanos = progresses ? 0 : stalledNanos + elapsedNanos - excused;
 
         checkedNanos = nowNanos;
         appliedIndex = applied;

@@ -79,6 +79,8 @@ public final class PeerCodec {
     static final int JOBS_RETURNED = 70;
     static final int JOBS_RECORDED = 71;
     static final int INTEGRITY = 72;
+    static final int CLOCK_REQUEST = 73;
+    static final int CLOCK_REPLY = 74;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -198,6 +200,10 @@ public final class PeerCodec {
                 finish(begin(64).u8(INTEGRITY).u8(code(tables)).bool(scrub.hasCorruptFile())
                         .bool(scrub.isOverdue()).i64(scrub.passMillis()).i64(scrub.repairs())
                         .i64(scrub.repairMillis()), List.of());
+            case PeerMessage.ClockRequest(long id) ->
+                finish(begin(16).u8(CLOCK_REQUEST).i64(id), List.of());
+            case PeerMessage.ClockReply(long id, long wallMillis) ->
+                finish(begin(32).u8(CLOCK_REPLY).i64(id).i64(wallMillis), List.of());
             case PeerMessage.JobsReturned(var node, var text) ->
                 finish(begin(256).u8(JOBS_RETURNED).node(node).text(text), List.of());
             case PeerMessage.CorruptionReport(var whose) ->
@@ -378,6 +384,8 @@ public final class PeerCodec {
             case INTEGRITY -> new PeerMessage.Integrity(new NodeIntegrity(readTableState(in),
                     new ScrubStatus(in.bool(), in.bool(), in.natural(), in.natural(),
                             in.natural())));
+            case CLOCK_REQUEST -> new PeerMessage.ClockRequest(in.i64());
+            case CLOCK_REPLY -> new PeerMessage.ClockReply(in.i64(), in.natural());
             case JOBS_RETURNED -> new PeerMessage.JobsReturned(in.node(), in.text());
             case WITHDRAWAL ->
                 new PeerMessage.Withdrawal(in.i64(), in.list(Integer.BYTES, "indexes", in::i32));

@@ -249,6 +249,25 @@ public sealed interface PeerMessage {
         }
     }
 
+    /// Messages by which nodes read each other's wall clocks.
+    sealed interface OfClocks extends PeerMessage {}
+
+    /// Asks for a [ClockReply] at once.
+    record ClockRequest(long id) implements OfClocks {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V9;
+        }
+    }
+
+    /// @param id of the request
+    record ClockReply(long id, long wallMillis) implements OfClocks {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V9;
+        }
+    }
+
     /// The checksum of a node's tables after a marker.
     record MarkerChecksum(Position at, TableChecksum checksum) {}
 

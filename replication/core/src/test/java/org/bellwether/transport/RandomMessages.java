@@ -124,6 +124,8 @@ final class RandomMessages {
                 List.of(NodeIntegrity.TableState.values()).get(random.nextInt(3)), new ScrubStatus(
                         random.nextBoolean(), random.nextBoolean(), natural(), natural(),
                         natural()))));
+        all.add(new PeerMessage.ClockRequest(random.nextLong()));
+        all.add(new PeerMessage.ClockReply(random.nextLong(), natural()));
         all.add(new PeerMessage.Stopping());
         all.add(new PeerMessage.LinkRenewed());
         all.add(new PeerMessage.PlannedStop(random.nextBoolean()));

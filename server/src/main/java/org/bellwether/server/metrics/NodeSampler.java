@@ -207,6 +207,9 @@ final class NodeSampler {
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
         sampleIntegrity(samples, node.integrity().own());
+        samples.gauge("bellwether_clock_offset_seconds",
+                "How far this node's clock is ahead of the cluster's date; negative if behind.",
+                node.clocks().ownOffset().toMillis() / MILLIS);
         sampleMemory(samples, node.memory());
         sampleRedelivery(samples, node.redelivery().figures());
         JobQueueSampler.sample(samples, node.queues().latest(), mayRead);

@@ -40,10 +40,10 @@ public final class Accounts {
     /// The maximum rate of cluster time while it follows a wall clock, on a machine with a fast
     /// clock.
     private static final double RATE_MAX = 17.0 / 16 * 1.07;
-    /// The date in the log may differ so much from the leader's wall clock.
+    /// The date in the log may differ so much from the voters' wall clocks.
     private static final long DATE_ERROR_MILLIS = 150;
-    /// A leader corrects a date that is further behind its wall clock.
-    private static final long DATE_LAG_MILLIS_MAX = 100;
+    /// A date that is further behind the voters' clocks is not confirmed.
+    private static final long DATE_LAG_MILLIS_MAX = 1_000;
 
     private final World world;
     private final Chance chance;
@@ -323,16 +323,21 @@ public final class Accounts {
         boolean wasGone = invariants.tables().isGone(key);
         long earliest = wallClocks.earliestMillis();
         long jumps = clockJumps();
+        boolean wasConfirmed = wallClocks.wereSteady()
+                && world.counts().get(FaultCounts.Kind.UNCONFIRMED_DATES) == 0;
         write(new Command.Put(key, key, Condition.EXISTS, Expiry.KEEP, false), outcome -> {
             if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
                 world.counts().count(FaultCounts.Kind.DATES_PASSED);
-                if (wallClocks.latestEverMillis() < date - DATE_ERROR_MILLIS)
+                if (wallClocks.latestEverMillis() < date - DATE_ERROR_MILLIS
+                        - wallClocks.monotonicErrorMillis())
                     world.violated(key + " is gone, but no clock has shown its date");
                 return;
             }
             if (outcome instanceof Outcome.Applied) {
                 if (wasGone) world.violated(key + " is there, although it had expired");
-                if (jumps == clockJumps() && earliest > date + DATE_ERROR_MILLIS)
+                if (jumps == clockJumps() && wasConfirmed
+                        && earliest > date + DATE_LAG_MILLIS_MAX
+                                + wallClocks.monotonicErrorMillis())
                     world.violated(key + " is there " + (earliest - date) + " ms after its date");
             }
             world.after(chance.untilNext(15 * THINK), () -> followDate(key, date));

@@ -2,6 +2,8 @@ package org.bellwether.simulation.cluster;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -83,6 +85,13 @@ public final class FaultInjector {
                     enabledFaults.add(fault);
             }
         }
+    }
+
+    /// Leaves out the faults that could make a wrong minority of clocks a majority.
+    public void keepVotersAndClocks() {
+        enabledFaults.removeAll(EnumSet.of(Fault.JUMP_CLOCK, Fault.SET_WALL_CLOCK, Fault.REMOVE,
+                Fault.VOTERS, Fault.WIPE, Fault.DAMAGE_LOG));
+        enabledFaults.addAll(Collections.nCopies(Fault.KILL.weight, Fault.ALL_DOWN));
     }
 
     public void start() {

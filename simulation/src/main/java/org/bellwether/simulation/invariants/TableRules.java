@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.raft.Membership;
@@ -32,6 +33,7 @@ public final class TableRules {
     private long tablesSum;
     /// The cluster's clocks at the highest applied entry.
     private Stamp stamp = Stamp.NONE;
+    private Consumer<Stamp> stampListener = _ -> {};
     private final List<Long> tablesSums = new ArrayList<>(List.of(0L));
     /// Whether the wrong tables may have become the majority's: they were copied before the first
     /// comparison, or too few voters were left.
@@ -201,6 +203,8 @@ public final class TableRules {
                 () -> "%s goes back in time with %d: from %s to %s"
                         .formatted(name, mark.appliedIndex(), before, mark.stamp()));
         stamp = mark.stamp();
+        if (stamp.hasDate()) stampListener.accept(stamp);
+        if (stamp.doubt().isUnconfirmed()) counts.count(FaultCounts.Kind.UNCONFIRMED_DATES);
         if (cleared) {
             tables.clear();
             tablesSum = 0;
@@ -227,6 +231,16 @@ public final class TableRules {
     /// Returns all rows at the highest applied entry.
     public Map<Bytes, Versioned> rows() {
         return Collections.unmodifiableMap(tables);
+    }
+
+    /// The listener gets the clocks after each entry that has a date.
+    public void onStamp(Consumer<Stamp> listener) {
+        stampListener = listener;
+    }
+
+    /// Returns the cluster's clocks at the highest applied entry.
+    public Stamp stamp() {
+        return stamp;
     }
 
     /// Whether the rules in effect give dates a clock of their own.

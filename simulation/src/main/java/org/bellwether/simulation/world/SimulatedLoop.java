@@ -38,10 +38,11 @@ public final class SimulatedLoop implements Loop {
 
         private final World world;
         private final int perMille;
-        private final long origin;
+        private long origin;
         private long jumped;
         private long wallOff;
         private long wallOffMax;
+        private long setAt = -1;
         private long endedAt;
         private LongConsumer onRestart = _ -> {
         };
@@ -59,11 +60,17 @@ public final class SimulatedLoop implements Loop {
 
         /// The wall clock, which operators can set.
         public long wallMillis() {
-            return WALL_ORIGIN + world.now() / World.MILLI + wallOff;
+            return trueMillis(world) + wallOff;
+        }
+
+        /// Returns what a right wall clock shows.
+        public static long trueMillis(World world) {
+            return WALL_ORIGIN + world.now() / World.MILLI;
         }
 
         public void setWall(long offMillis) {
             wallOff = offMillis;
+            setAt = world.now();
             wallOffMax = Math.max(wallOffMax, offMillis);
         }
 
@@ -91,6 +98,20 @@ public final class SimulatedLoop implements Loop {
 
         public void jump(long nanos) {
             jumped += nanos;
+        }
+
+        /// A machine that boots has a new monotonic clock.
+        void boot(Chance chance) {
+            origin += chance.between(0, 1000 * World.SECOND) - now();
+        }
+
+        /// Returns the sum of the monotonic clock's drift and jumps.
+        long errorMillis() {
+            return (world.now() / 1000 * Math.abs(perMille - 1000) + jumped) / World.MILLI;
+        }
+
+        boolean wasSteadyFor(long nanos) {
+            return setAt < 0 || world.now() - setAt > nanos;
         }
 
         long trueDelay(long nanos) {

@@ -1,6 +1,7 @@
 package org.bellwether.machine;
 
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.DateDoubt;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 
@@ -10,7 +11,7 @@ public final class EntryClocks {
 
     /// Returns the cluster's clocks after an entry.
     ///
-    /// The date goes back if the leader's wall clock does, but not before all rows are deleted that
+    /// The date goes back if the voters' wall clocks do, but not before all rows are deleted that
     /// have expired: an expired key must not come back.
     public static Stamp after(RowReader rows, Stamp entry, int version) {
         var before = rows.metadata().stamp();
@@ -22,7 +23,8 @@ public final class EntryClocks {
                 : before.dateMillis() + elapsed - before.elapsedMillis();
         boolean goesBack = date < before.dateMillis();
         if (goesBack && !rows.expiredKeys(before.dateDeadline(), 1).isEmpty())
-            date = before.dateMillis();
-        return new Stamp(elapsed, date);
+            return new Stamp(elapsed, before.dateMillis(),
+                    new DateDoubt(entry.doubt().isUnconfirmed(), before.doubt().setBackMillis()));
+        return new Stamp(elapsed, date, entry.hasDate() ? entry.doubt() : before.doubt());
     }
 }

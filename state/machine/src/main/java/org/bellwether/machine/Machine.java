@@ -77,6 +77,7 @@ public final class Machine implements ChangeFeed {
     private final UnreadableRows unreadable = new UnreadableRows();
     private final List<Consumer<? super Settings>> settingsListeners = new ArrayList<>();
     private final List<WrittenRows> writtenRows = new ArrayList<>();
+    private @Nullable LongConsumer deadlineListener;
     private Settings reportedSettings = Settings.DEFAULT;
     private RecentRemovals removals;
     private long evictedKeys;
@@ -207,6 +208,7 @@ public final class Machine implements ChangeFeed {
         rangeIndex.committed(entry.rows(), entry.catalog());
         for (int i = 0; i < writtenRows.size(); i++)
             writtenRows.get(i).add(entry.rows());
+        if (deadlineListener != null) entry.rows().forEachDeadline(deadlineListener);
         // A repair can install older tables, and apply entries a second time.
         isReplaying = storage.appliedIndex() <= publishedThrough;
         if (!isReplaying) publishedThrough = storage.appliedIndex();
@@ -406,6 +408,11 @@ public final class Machine implements ChangeFeed {
         writtenRows.forEach(WrittenRows::forget);
         if (!settingsListeners.isEmpty()) reportSettings(catalog().settings());
         reporter.tablesReplaced(revision());
+    }
+
+    /// Reports the deadline of each row that an entry writes; null ends that.
+    public void onDeadline(@Nullable LongConsumer listener) {
+        deadlineListener = listener;
     }
 
     /// Skips an entry without commands.

@@ -81,7 +81,7 @@ public sealed interface MutationPayload {
     private static FieldWriter begin(int kind, Stamp stamp, byte[] receipts, int restBytes) {
         int receiptBytes = hasReceipts(kind) ? Integer.BYTES + receipts.length : 0;
         var out = new FieldWriter(HEADER_BYTES + receiptBytes + restBytes).i32(kind)
-                .i64(stamp.elapsedMillis()).i64(stamp.dateMillis());
+                .i64(stamp.elapsedMillis()).i64(stamp.storedDate());
         return hasReceipts(kind) ? out.bytes(receipts) : out;
     }
 
@@ -137,7 +137,7 @@ public sealed interface MutationPayload {
     }
 
     private static Stamp readStamp(FieldReader in) {
-        var stamp = new Stamp(in.i64(), in.i64());
+        var stamp = Stamp.ofStored(in.i64(), in.i64());
         if (!stamp.hasDate()) throw new IllegalArgumentException("mutations without a date");
         return stamp;
     }

@@ -55,14 +55,14 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
 
     private static ByteBuffer write(Stamp stamp, ByteBuffer into) {
         into.putLong(stamp.elapsedMillis());
-        return stamp.hasDate() ? into.putLong(stamp.dateMillis()) : into;
+        return stamp.hasDate() ? into.putLong(stamp.storedDate()) : into;
     }
 
     /// Encodes an entry that deletes expired keys. Without keys it only sets the clocks.
     public static byte[] expiredKeys(Stamp stamp, List<Bytes> keys) {
         var into = new FieldWriter(64).i32(stamp.hasDate() ? DATED_EXPIRED_KEYS : EXPIRED_KEYS)
                 .i64(stamp.elapsedMillis());
-        if (stamp.hasDate()) into.i64(stamp.dateMillis());
+        if (stamp.hasDate()) into.i64(stamp.storedDate());
         into.i32(keys.size());
         for (var key : keys)
             into.bytes(key);
@@ -128,7 +128,7 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
         long elapsed = from.i64();
         boolean dated = kind == DATED_COMMANDS || kind == DATED_EXPIRED_KEYS
                 || kind == MARKER && payload.length == UPGRADE_BYTES;
-        var stamp = new Stamp(elapsed, dated ? from.i64() : 0);
+        var stamp = Stamp.ofStored(elapsed, dated ? from.i64() : 0);
         if (elapsed < 1 || dated != stamp.hasDate() || kind == MARKER && newVersion < 2
                 || newVersion >= CommitMetadata.DATES_VERSION && !dated)
             throw new IllegalArgumentException("version " + newVersion + " at " + stamp);

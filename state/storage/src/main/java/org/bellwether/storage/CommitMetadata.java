@@ -61,7 +61,7 @@ public record CommitMetadata(long appliedIndex, Revision revision, int version,
     public FieldWriter write(FieldWriter out) {
         out.i64(revision.number()).i64(keys()).i32(version).i64(checksum.digest())
                 .i64(stamp.elapsedMillis());
-        return hasDate(version) ? out.i64(stamp.dateMillis()) : out;
+        return hasDate(version) ? out.i64(stamp.storedDate()) : out;
     }
 
     /// Reads what [#write] has written.
@@ -74,7 +74,7 @@ public record CommitMetadata(long appliedIndex, Revision revision, int version,
         var checksum = new TableChecksum(keys, in.i64());
         long elapsedMillis = in.i64();
         return new CommitMetadata(appliedIndex, revision, version,
-                new Stamp(elapsedMillis, hasDate(version) ? in.i64() : 0), checksum);
+                Stamp.ofStored(elapsedMillis, hasDate(version) ? in.i64() : 0), checksum);
     }
 
     /// Whether the format contains [Stamp#dateMillis].

@@ -10,11 +10,11 @@ import org.bellwether.api.Versioned;
 ///
 /// @param elapsedMillis counts the time that passes. It began as milliseconds since 1970, never goes back, and does not
 ///                      follow a wall clock that is set
-/// @param dateMillis    milliseconds since 1970 by the leader's wall clock; 0 before version 4 of the state machine's rules,
+/// @param dateMillis    milliseconds since 1970 by the voters' wall clocks; 0 before version 4 of the state machine's rules,
 ///                      when `elapsedMillis` serves both purposes
 /// @param holdsExpiry   whether no deadline passes, as during an import. That follows from the cluster's settings, and is
 ///                      never stored
-public record Stamp(long elapsedMillis, long dateMillis, boolean holdsExpiry) {
+public record Stamp(long elapsedMillis, long dateMillis, DateDoubt doubt, boolean holdsExpiry) {
     /// Before the first entry with a time.
     public static final Stamp NONE = new Stamp(0, 0);
     private static final long DATE = Long.MIN_VALUE;
@@ -22,14 +22,30 @@ public record Stamp(long elapsedMillis, long dateMillis, boolean holdsExpiry) {
     public Stamp {
         if (elapsedMillis < 0 || dateMillis < 0)
             throw new IllegalArgumentException("times of " + elapsedMillis + " and " + dateMillis);
+        dateMillis = Math.min(dateMillis, DateDoubt.DATE_MILLIS_MAX);
     }
 
     public Stamp(long elapsedMillis, long dateMillis) {
-        this(elapsedMillis, dateMillis, false);
+        this(elapsedMillis, dateMillis, DateDoubt.NONE);
+    }
+
+    public Stamp(long elapsedMillis, long dateMillis, DateDoubt doubt) {
+        this(elapsedMillis, dateMillis, doubt, false);
+    }
+
+    /// @param storedDate see [#storedDate]
+    public static Stamp ofStored(long elapsedMillis, long storedDate) {
+        return new Stamp(elapsedMillis, storedDate & DateDoubt.DATE_MILLIS_MAX,
+                DateDoubt.in(storedDate));
+    }
+
+    /// Returns the date with its doubt, as all formats contain it.
+    public long storedDate() {
+        return dateMillis | doubt.bits();
     }
 
     public Stamp holdingExpiry(boolean holds) {
-        return holds == holdsExpiry ? this : new Stamp(elapsedMillis, dateMillis, holds);
+        return holds == holdsExpiry ? this : new Stamp(elapsedMillis, dateMillis, doubt, holds);
     }
 
     /// Whether dates have a clock of their own.
@@ -74,9 +90,10 @@ public record Stamp(long elapsedMillis, long dateMillis, boolean holdsExpiry) {
                 : Math.max(1, deadline + dateMillis - elapsedMillis);
     }
 
-    /// Whether the date was set between the other time and this one.
+    /// Whether the date was set or confirmed between the other time and this one.
     public boolean differsInDate(Stamp other) {
-        return hasDate() && dateMillis - elapsedMillis != other.dateMillis - other.elapsedMillis;
+        return hasDate() && (dateMillis - elapsedMillis != other.dateMillis - other.elapsedMillis
+                || !doubt.equals(other.doubt));
     }
 
     /// Returns a row as clients see it.

@@ -41,7 +41,7 @@ public final class TableFormat {
                     .putInt(origin.length()).putInt(metadata.version())
                     .putLong(metadata.checksum().digest())
                     .putLong(metadata.stamp().elapsedMillis());
-            if (dated) bytes.putLong(metadata.stamp().dateMillis());
+            if (dated) bytes.putLong(metadata.stamp().storedDate());
             bytes.put(origin.array());
             return bytes.putInt(crc(bytes.array(), bytes.position())).array();
         }
@@ -198,7 +198,7 @@ public final class TableFormat {
             try {
                 return new CommitMetadata(numbers.getLong(0), new Revision(numbers.getLong(8)),
                         numbers.getInt(28),
-                        new Stamp(numbers.getLong(40), dated ? numbers.getLong(48) : 0),
+                        Stamp.ofStored(numbers.getLong(40), dated ? numbers.getLong(48) : 0),
                         new TableChecksum(numbers.getLong(16), numbers.getLong(32)));
             } catch (IllegalArgumentException invalid) {
                 throw damaged(FIXED_BYTES, "the header is invalid: " + invalid.getMessage());

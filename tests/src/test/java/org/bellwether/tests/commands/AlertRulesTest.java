@@ -123,6 +123,8 @@ class AlertRulesTest {
                 fires("", "bellwether_last_repair_timestamp_seconds", "0"),
                 fires("ScrubOverdue", "bellwether_scrub_overdue", "1"),
                 fires("", "bellwether_scrub_overdue", "1+0x14 0+0x15"),
+                fires("ClockWrong", "bellwether_clock_offset_seconds", "-2"),
+                fires("", "bellwether_clock_offset_seconds", "0.9"),
                 fires("BackupsFail", "bellwether_backup_failing", "1"),
                 fires("BackupChainBroken", "bellwether_backup_chain_broken", "1"),
                 fires("HistoryFull", "bellwether_history_largest_bytes", "95",

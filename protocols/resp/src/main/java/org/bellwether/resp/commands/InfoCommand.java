@@ -194,7 +194,8 @@ final class InfoCommand {
         line("process_id", ProcessHandle.current().pid());
         line("run_id", ReplicationView.redisId(server.store().node().self().id()));
         line("tcp_port", server.port());
-        line("server_time_usec", 1_000 * System.currentTimeMillis());
+        line("server_time_usec",
+                1_000 * ClusterDate.precise(server.store().clusterMillis()).toEpochMilli());
         line("uptime_in_seconds", server.uptimeSeconds());
         line("uptime_in_days", Duration.ofSeconds(server.uptimeSeconds()).toDays());
     }

@@ -6,7 +6,6 @@ import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.STALE;
 
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -55,7 +54,7 @@ final class ServerCommands {
     }
 
     private static void time(CommandContext context, Arguments arguments, ReplyWriter out) {
-        var now = Instant.now();
+        var now = ClusterDate.precise(context.clusterMillis());
         out.array(2);
         out.bulkString(now.getEpochSecond());
         out.bulkString(now.getNano() / NANOS_PER_MICRO);

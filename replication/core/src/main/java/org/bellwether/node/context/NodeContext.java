@@ -8,6 +8,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.node.loop.InvariantChecks;
+import org.bellwether.node.loop.Pauses;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
@@ -79,6 +80,8 @@ public interface NodeContext {
 
     /// Returns the outcome that tells a caller why the node cannot serve it at this moment.
     Outcome.Overloaded notReady();
+
+    Pauses pauses();
 
     /// See [org.bellwether.api.KeyValueStore#stalledNanos].
     long stalledNanos();

@@ -14,6 +14,7 @@ import org.bellwether.log.LogStore;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.LogStore.LogSpace.Level;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.loop.Pauses;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Envelope;
 import org.bellwether.raft.Persist;
@@ -33,7 +34,7 @@ public final class LogWriter {
     /// Space reserved in a full log for the empty entries that begin a leader's term: a few dozen.
     private static final long TERM_START_BYTES = 4096;
     private static final long IDLE_NANOS = 500_000_000L;
-    private static final long PAUSE_NANOS = 2_000_000_000L;
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(2);
     /// Applies while small batches arrive all the time.
     private static final long NOTE_ANYWAY_NANOS = 10_000_000_000L;
     /// A slice of the next segment delays a batch, and all nodes need that segment at the same time.
@@ -59,7 +60,7 @@ public final class LogWriter {
     private boolean busy;
     private long busySinceNanos;
     private long batchBytes;
-    private long hangCheckNanos;
+
     /// The batch that is being written or is blocked.
     private @Nullable Batch unsyncedBatch;
     /// The batch that waits for disk space.
@@ -366,13 +367,14 @@ public final class LogWriter {
         return busy ? nowNanos - busySinceNanos : 0;
     }
 
-    /// Whether the current batch has been on its way to the disk for at least this long. Called at every heartbeat: a
-    /// long pause between two calls does not count, because this process or the machine was stopped, and the disk
-    /// could not answer.
+    /// A long pause does not count for [#hasHungFor], because the disk thread has stood still too.
+    public void excuse(Pauses pauses) {
+        pauses.listen(PAUSE_MIN,
+                pause -> busySinceNanos = Math.min(busySinceNanos + pause, loop.nanoTime()));
+    }
+
+    /// Whether the current batch has been on its way to the disk for at least this long.
     public boolean hasHungFor(Duration time, long nowNanos) {
-        long pause = nowNanos - hangCheckNanos;
-        hangCheckNanos = nowNanos;
-        if (pause > PAUSE_NANOS) busySinceNanos = Math.min(busySinceNanos + pause, nowNanos);
         return busy && nowNanos - busySinceNanos >= time.toNanos();
     }
 

@@ -68,6 +68,7 @@ public final class ClusterMonitor {
         var lag = new ReplicationLag();
         this.catchUpMonitor = new CatchUpMonitor(maintenance.source(), lag, events);
         var diagnosis = new Diagnosis(settings.cluster().electionTimeout());
+        context.pauses().listen(settings.cluster().electionTimeout(), _ -> diagnosis.forget());
         this.throttling = new Throttling(settings.cluster(), loop.nanoTime());
         this.vitals = new VitalsExchange(settings, context, logWriter.recentSyncs(), diagnosis,
                 throttling, loop.nanoTime());
@@ -170,7 +171,8 @@ public final class ClusterMonitor {
     /// its pings must not make it look up.
     public void heard(NodeId from, PeerMessage message) {
         if (message instanceof PeerMessage.Ping || message instanceof PeerMessage.Pong
-                || message instanceof PeerMessage.Integrity)
+                || message instanceof PeerMessage.Integrity
+                || message instanceof PeerMessage.OfClocks)
             return;
         views.heard(from, loop.nanoTime());
         var raft = context.raft();
@@ -234,7 +236,7 @@ public final class ClusterMonitor {
     }
 
     public void onTick(Raft raft) {
-        throttling.onTick(loop.nanoTime());
+        throttling.onTick(loop.nanoTime(), context.pauses().intervalNanos());
         health.tick(raft, loop.nanoTime());
         if (storage.metadata().version() >= RulesVersion.V7)
             vitals.onTick(raft, maintenance.bytesApplied(), loop.nanoTime());
@@ -242,7 +244,7 @@ public final class ClusterMonitor {
 
     /// Sends no ping, because it would carry a tick that has passed.
     public void onSleptTick(Raft raft, long dueNanos) {
-        throttling.onTick(dueNanos);
+        throttling.onTick(dueNanos, context.pauses().intervalNanos());
         health.tick(raft, dueNanos);
         vitals.onSleptTick();
     }

@@ -58,8 +58,7 @@ final class Diagnosis {
 
     /// @param vitals of this node and of those that answer it
     void update(Map<NodeId, Vitals> vitals, Collection<NodeId> voters, long nowNanos) {
-        // A pause of this process is no evidence.
-        if (nowNanos - updatedNanos > electionTimeoutNanos) sinceNanos.clear();
+
         updatedNanos = nowNanos;
         sinceNanos.keySet().retainAll(vitals.keySet());
         var ofVoters = voters.stream().filter(vitals::containsKey).map(vitals::get).toList();
@@ -72,6 +71,11 @@ final class Diagnosis {
                     since.remove(symptom);
             }
         });
+    }
+
+    /// Called after a pause of this process, which is no evidence.
+    void forget() {
+        sinceNanos.values().forEach(Map::clear);
     }
 
     /// Whether the node has shown this symptom for long enough.

@@ -151,7 +151,7 @@ final class NodeHealth {
 
     /// Reports a full disk at once: the leader must soon stop appending if a majority is full.
     void tick(Raft raft, long nowNanos) {
-        pauses.onTick(nowNanos);
+        pauses.onTick(context.pauses().intervalNanos());
         if (!raft.leads() && logWriter.isFull() != reportedFull) reportToLeader(raft, nowNanos);
     }
 

@@ -16,7 +16,7 @@ final class PauseMeter {
     /// A longer pause counts as this long. So a single one, for example of a suspended machine, proves nothing.
     private final long pauseNanosMax;
     private final long windowNanos;
-    private long lastTickNanos;
+
     private long pausedNanos;
     /// Negative in the first seconds of the process, in which Java is slow.
     private long measuredNanos;
@@ -31,12 +31,11 @@ final class PauseMeter {
         this.pauseNanosMax = config.electionTimeout().toNanos();
         this.windowNanos = WINDOW_ELECTION_TIMEOUTS * pauseNanosMax;
         this.measuredNanos = -windowNanos;
-        this.lastTickNanos = loop.nanoTime();
+
     }
 
-    void onTick(long nowNanos) {
-        long gap = Math.min(nowNanos - lastTickNanos, pauseNanosMax);
-        lastTickNanos = nowNanos;
+    void onTick(long intervalNanos) {
+        long gap = Math.min(intervalNanos, pauseNanosMax);
         boolean isStarting = measuredNanos < 0;
         measuredNanos += gap;
         if (isStarting) {

@@ -37,8 +37,8 @@ public final class Throttling {
         this.lastTickNanos = nowNanos;
     }
 
-    void onTick(long nowNanos) {
-        int gap = Math.clamp((nowNanos - lastTickNanos) / tickNanos, 1, Integer.MAX_VALUE);
+    void onTick(long nowNanos, long intervalNanos) {
+        int gap = Math.clamp(intervalNanos / tickNanos, 1, Integer.MAX_VALUE);
         lastTickNanos = nowNanos;
         boolean isPause = gap >= PAUSE_TICKS_MIN;
         missedTicks = isPause ? gap - 1 : 0;

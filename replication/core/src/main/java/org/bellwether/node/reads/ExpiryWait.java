@@ -11,8 +11,6 @@ final class ExpiryWait {
 
     /// After this time the leader is gone or busy, and reads must not stall.
     private static final int MILLIS_MAX = 250;
-    /// During a longer gap between two attempts this node has stood still, and could not apply the entry.
-    private static final int GAP_MILLIS_MAX = 25;
     /// On a replica that lags, each attempt can find a newer value that has expired too.
     private static final int ATTEMPTS_MAX = 250;
 
@@ -20,23 +18,20 @@ final class ExpiryWait {
     private long behindSince;
     /// When the key of that read expired.
     private long awaitedEnd;
-    private long lastAttempt;
-    private long waitedMillis;
+    private long beganRunning;
 
     /// @param end     when the key expires
     /// @param applied the time of the last applied entry
     /// @param earlier the number of earlier attempts of this read
-    boolean continues(long end, long now, long applied, int earlier) {
+    /// @param running milliseconds without pauses, in which this node could not apply the entry
+    boolean continues(long end, long now, long applied, int earlier, long running) {
         if (now < end || earlier >= ATTEMPTS_MAX) return false;
         // An idle log stays at the entry that the earlier reads have waited for.
         if (applied >= behindSince || applied >= awaitedEnd && end > behindSince) {
             behindSince = now;
             awaitedEnd = end;
-            waitedMillis = 0;
-        } else {
-            waitedMillis += Math.clamp(now - lastAttempt, 0, GAP_MILLIS_MAX);
+            beganRunning = running;
         }
-        lastAttempt = now;
-        return now - end < MILLIS_MAX || waitedMillis < MILLIS_MAX;
+        return now - end < MILLIS_MAX || running - beganRunning < MILLIS_MAX;
     }
 }

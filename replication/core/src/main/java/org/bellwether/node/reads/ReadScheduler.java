@@ -128,7 +128,7 @@ final class ReadScheduler {
         long endMillis = machine.takeEarliestEnd();
         return endMillis != Long.MAX_VALUE && expiryWait.continues(endMillis,
                 context.now().elapsedMillis(), storage.metadata().stamp().elapsedMillis(),
-                earlierAttempts);
+                earlierAttempts, context.pauses().runningNanos(loop.nanoTime()) / 1_000_000);
     }
 
     private static boolean isTooSlowForLoop(Read.Plain read, Outcome outcome) {

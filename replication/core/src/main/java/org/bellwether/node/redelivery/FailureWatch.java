@@ -10,7 +10,6 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
 import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.loop.Loop;
 import org.bellwether.transport.PeerMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +29,6 @@ public final class FailureWatch {
     /// No node reaches this tick, so the answer is not measured as a round trip.
     static final PeerMessage PROBE = new PeerMessage.Ping(Long.MAX_VALUE);
 
-    private final Loop loop;
     private final NodeContext context;
     /// When each member was last heard, unless it has stopped or failed. A removed one stays until
     /// it is [#heard] again, because it may have failed just before its removal.
@@ -41,7 +39,7 @@ public final class FailureWatch {
     private final Set<NodeId> gone = new TreeSet<>();
     private final Set<NodeId> linked = new TreeSet<>();
     private long nowNanos;
-    private long readNanos;
+
     private long calmFromNanos;
     /// The start of this process counts as a stop.
     private long stopCalmFromNanos = STOP_AFTERMATH_NANOS;
@@ -50,8 +48,8 @@ public final class FailureWatch {
     /// When this node was last ready; 0 while it catches up after its start.
     private long readyNanos;
 
-    FailureWatch(Loop loop, NodeContext context) {
-        this.loop = loop;
+    FailureWatch(NodeContext context) {
+
         this.context = context;
     }
 
@@ -105,8 +103,7 @@ public final class FailureWatch {
     }
 
     public void onTick() {
-        long step = nowNanos == 0 ? 1 : loop.nanoTime() - readNanos;
-        readNanos = loop.nanoTime();
+        long step = nowNanos == 0 ? 1 : context.pauses().intervalNanos();
         if (step < SILENCE_NANOS) {
             nowNanos += step;
         } else {

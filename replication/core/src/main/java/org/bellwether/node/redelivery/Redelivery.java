@@ -82,7 +82,7 @@ public final class Redelivery implements PopTracker {
 
     public Redelivery(RedeliveryParts parts) {
         this.parts = parts;
-        this.failures = new FailureWatch(parts.platform().loop(), parts.context());
+        this.failures = new FailureWatch(parts.context());
         this.stops = new PlannedStops(parts, failures);
         this.reports = new ReturnReports(parts);
         this.records = new JobRecords(parts, this::onRecorded);

@@ -1,119 +1,182 @@
 package org.bellwether.node.time;
 
-import java.util.function.LongSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.bellwether.storage.DateDoubt;
 import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
 
-/// This node's estimate of the cluster's two clocks: what the log says, plus the time since then by a monotonic clock.
+/// This node's estimate of the cluster's two clocks: the last logged [Stamp], plus the time since
+/// then by the monotonic clock. Pure.
 ///
-/// The time that has passed never depends on wall clocks while a node runs. A node that starts adds the time since the last
-/// entry, as its wall clock shows it, until it hears the leader's time. The date is that of the leader's wall clock.
+/// **Wall clocks count only as a majority** ([DateRange#ofMajority]). The date moves into the
+/// majority's range, and otherwise runs on. So it stays right if one of two answering voters is wrong.
 ///
-/// Before version 4 of the state machine's rules there is one clock for both. It continues where the last leader's stopped,
-/// and moves towards the wall clock by one part in [#SLEW], so that no key expires much too early after a wall clock was set.
+/// **The elapsed time follows the date only across a gap**: the time from an entry until now, if
+/// this node has not heard that entry's leader tell its time, as after a start. The gap ends when the
+/// majority confirms the date. It does not count where that could expire a key early:
+/// * for as far as the logged date may have been behind ([DateDoubt]);
+/// * beyond this node's own estimate, if it was running;
+/// * while a key lives whose TTL this leader has set during the gap.
+///
+/// Before cluster version 4 there is one clock for both. It moves towards the wall clock by one part
+/// in [#SLEW].
 final class ClusterClock {
+
     static final int SLEW = 16;
-    /// The date follows larger jumps of the leader's wall clock. Smaller ones come from reading two
-    /// clocks one after the other.
-    static final long JUMP_MILLIS = 100;
-
+    /// The date follows larger differences. Smaller ones come from reading the clocks.
+    static final long STEP_MILLIS_MIN = 100;
+    /// Clocks that differ by at most this much agree.
+    static final long AGREEMENT_MILLIS = 1_000;
+    /// A gap below this fraction of a set-back is no correction of it.
+    private static final long CORRECTION_RATIO = 1_000;
     private static final long NANOS = 1_000_000;
-    /// Larger values do not fit into nanoseconds since 1970.
-    private static final long MILLIS_MAX = Long.MAX_VALUE / NANOS / 2;
 
-    private final LongSupplier wallMillis;
-    /// The time that has passed, in nanoseconds; 0 before the first reading.
-    private long elapsedNanos;
-    /// The monotonic time of that reading.
-    private long readAtNanos;
+    /// Whether this leader has given an entry its stamp, and has not applied it yet.
+    private final BooleanSupplier hasEntryUnderWay;
     private Stamp logged = Stamp.NONE;
-    /// Whether a leader's time has arrived since the start, or this node has led.
-    private boolean isSet;
+    /// Null before the first reading.
+    private @Nullable Elapsed elapsed;
+    private long readNanos;
+    /// Whether [#elapsed] has come from a leader since the start.
+    private boolean isRunning;
+    private boolean isConfirmed;
+    private @Nullable Gap gap;
 
-    ClusterClock(LongSupplier wallMillis) {
-        this.wallMillis = wallMillis;
+    /// The elapsed time at a moment of the monotonic clock. In nanoseconds it could overflow.
+    private record Elapsed(long millis, long atNanos) {
+        long at(long nowNanos) {
+            return millis + Math.max(0, nowNanos - atNanos) / NANOS;
+        }
+
+        Elapsed plus(long moreMillis) {
+            return new Elapsed(millis + moreMillis, atNanos);
+        }
     }
 
-    /// An entry with a time was applied, or tables were opened. Entries that repeat an earlier time count too, since they may
-    /// come from a leader whose clock is behind; entries without a time must not be passed.
-    ///
-    /// @param own whether this node appended the entry as leader: its clock is then ahead of the entry, and stays
-    void applied(Stamp stamp, boolean own, long nowNanos) {
+    private static final class Gap {
+        /// This node's estimate before the gap; null after a start.
+        final @Nullable Elapsed limit;
+        long latestDeadline;
+
+        Gap(@Nullable Elapsed limit) {
+            this.limit = limit;
+        }
+    }
+
+    ClusterClock(BooleanSupplier hasEntryUnderWay) {
+        this.hasEntryUnderWay = hasEntryUnderWay;
+    }
+
+    /// An entry of this leader was applied, or of one whose time this node has [#heard].
+    void applied(Stamp stamp, long nowNanos) {
         logged = stamp;
-        isSet |= own;
-        long saidNanos = nanosOf(stamp.elapsedMillis());
-        if (isSet && stamp.hasDate()) {
-            // An earlier leader's clock may have been ahead. No key would expire while this one waited for that time.
-            if (elapsedNanos + passed(nowNanos) < saidNanos) set(saidNanos, nowNanos);
-            return;
-        }
-        if (own && elapsedNanos >= saidNanos) return;
-        long since = stamp.hasDate()
-                ? Math.max(0, wall() - stamp.dateMillis())
-                : 0;
-        set(saidNanos + since * NANOS, nowNanos);
+        isRunning = true;
+        // An earlier leader's clock may have been ahead. No key would expire while this one waited
+        // for that time.
+        if (elapsed == null || elapsed.at(nowNanos) < stamp.elapsedMillis())
+            set(stamp.elapsedMillis(), nowNanos);
     }
 
-    /// Called after [#applied] if the entry's leader has not told this node its time. This clock may
-    /// have run ahead in a partition, and would expire that leader's keys early after an election.
-    /// The wall clock can only set it back, and never behind the entry.
-    void limitByLastEntry(long nowNanos) {
-        if (!logged.hasDate()) return;
-        long limit = nanosOf(logged.elapsedMillis() + Math.max(0, wall() - logged.dateMillis()));
-        if (elapsedNanos + passed(nowNanos) > limit) set(limit, nowNanos);
+    /// An entry of another leader was applied, or tables were opened. This clock may have run ahead of
+    /// that leader's in a partition, so it continues from the entry.
+    void continueFrom(Stamp stamp, long nowNanos) {
+        if (stamp.equals(Stamp.NONE)) return;
+        var limit = gap != null ? gap.limit : isRunning ? elapsed : null;
+        gap = stamp.hasDate() && !stamp.doubt().isUnconfirmed() ? new Gap(limit) : null;
+        isConfirmed = false;
+        logged = stamp;
+        set(stamp.elapsedMillis(), nowNanos);
     }
 
-    /// Receives the leader's [Stamp#elapsedMillis]. A new leader's may be behind the log until it has applied the last entry.
+    /// Receives the leader's elapsed time. A new leader's may be behind the log until it has applied
+    /// the last entry.
     void heard(long elapsedMillis, long nowNanos) {
-        isSet = true;
-        set(nanosOf(Math.max(elapsedMillis, logged.elapsedMillis())), nowNanos);
-    }
-
-    private static long nanosOf(long millis) {
-        return Math.min(millis, MILLIS_MAX) * NANOS;
-    }
-
-    /// Returns the nanoseconds since the last reading.
-    private long passed(long nowNanos) {
-        return elapsedNanos == 0 ? 0 : Math.max(0, nowNanos - readAtNanos);
-    }
-
-    private void set(long elapsed, long nowNanos) {
-        elapsedNanos = elapsed;
-        readAtNanos = nowNanos;
-    }
-
-    /// Returns the time now, never less than in the log. The date is the one that the log gives for it.
-    Stamp now(long nowNanos) {
-        long passed = passed(nowNanos);
-        long next = elapsedNanos == 0 ? wall() * NANOS : elapsedNanos + passed;
-        if (!logged.hasDate()) {
-            long slewed = passed / SLEW;
-            next += Math.clamp(wall() * NANOS - next, -slewed, slewed);
-        }
+        long next = Math.max(elapsedMillis, logged.elapsedMillis());
+        boolean lacksDowntime = elapsed != null && elapsed.at(nowNanos) - next > AGREEMENT_MILLIS;
+        if (lacksDowntime || logged.doubt().isUnconfirmed()) isConfirmed = false;
+        isRunning = true;
+        gap = null;
         set(next, nowNanos);
-        long elapsed = Math.max(next / NANOS, logged.elapsedMillis());
-        return new Stamp(elapsed, logged.hasDate()
-                ? Math.max(1, logged.dateMillis() + elapsed - logged.elapsedMillis())
-                : 0);
     }
 
-    /// Returns the time for the next entry, with the date of this node's wall clock. Only for the leader.
-    Stamp stamp(long nowNanos) {
-        var now = now(nowNanos);
-        return now.hasDate() && hasJumped(now) ? new Stamp(now.elapsedMillis(), wall()) : now;
+    private void set(long elapsedMillis, long nowNanos) {
+        elapsed = new Elapsed(elapsedMillis, nowNanos);
+        readNanos = nowNanos;
     }
 
-    /// Whether the date in the log is not that of this node's wall clock any more.
-    private boolean hasJumped(Stamp now) {
-        return Math.abs(wall() - now.dateMillis()) > JUMP_MILLIS;
+    /// Whether downtime may still be counted, so that [#deadlineSet] matters.
+    boolean hasGap() {
+        return gap != null;
     }
 
-    /// Returns the time for the first entry with a date.
-    Stamp firstDate(long nowNanos) {
-        return new Stamp(now(nowNanos).elapsedMillis(), wall());
+    /// This leader has written a row with a deadline.
+    void deadlineSet(long deadline) {
+        if (gap != null) gap.latestDeadline = Math.max(gap.latestDeadline, deadline);
     }
 
-    private long wall() {
-        return Math.clamp(wallMillis.getAsLong(), 1, MILLIS_MAX);
+    /// Returns the time now as the log has it: with the date that follows from the last entry.
+    Stamp now(long nowNanos, long wallMillis) {
+        var present = elapsed == null ? new Elapsed(wallMillis, nowNanos) : elapsed;
+        elapsed = logged.hasDate() ? present : slewed(present, nowNanos, wallMillis);
+        readNanos = nowNanos;
+        long millis = Math.max(elapsed.at(nowNanos), logged.elapsedMillis());
+        if (!logged.hasDate()) return new Stamp(millis, 0);
+        return new Stamp(millis, valid(logged.dateMillis() + millis - logged.elapsedMillis()),
+                logged.doubt());
+    }
+
+    private Elapsed slewed(Elapsed present, long nowNanos, long wallMillis) {
+        long nanosMax = elapsed == null ? 0 : Math.max(0, nowNanos - readNanos) / SLEW;
+        long behindNanos = TimeUnit.MILLISECONDS.toNanos(wallMillis - present.at(nowNanos));
+        return new Elapsed(present.millis,
+                present.atNanos - Math.clamp(behindNanos, -nanosMax, nanosMax));
+    }
+
+    /// Returns the time for the next entry, after the majority's corrections.
+    ///
+    /// @param majority null if too few voters have answered
+    Stamp decide(long nowNanos, long wallMillis, @Nullable DateRange majority) {
+        var now = now(nowNanos, wallMillis);
+        if (!now.hasDate()) return now;
+        long step = 0;
+        if (majority != null) {
+            if (countDowntime(now, majority, nowNanos)) now = now(nowNanos, wallMillis);
+            step = majority.distanceFrom(now.dateMillis());
+            if (Math.abs(step) <= STEP_MILLIS_MIN) step = 0;
+            if (majority.latest() - (now.dateMillis() + step) <= AGREEMENT_MILLIS) {
+                isConfirmed = true;
+                gap = null;
+            }
+        }
+        if (step == 0 && isConfirmed != now.doubt().isUnconfirmed()) return now;
+        return new Stamp(now.elapsedMillis(), valid(now.dateMillis() + step),
+                new DateDoubt(!isConfirmed, setBackAfter(step)));
+    }
+
+    private boolean countDowntime(Stamp now, DateRange majority, long nowNanos) {
+        var open = gap;
+        if (open == null || elapsed == null) return false;
+        long millis = majority.earliest() - now.dateMillis();
+        long setBack = logged.doubt().setBackMillis();
+        if (millis > setBack / CORRECTION_RATIO) millis -= setBack;
+        if (open.limit != null)
+            millis = Math.min(millis, open.limit.at(nowNanos) - now.elapsedMillis());
+        if (millis <= 0 || open.latestDeadline > now.elapsedMillis()
+                || hasEntryUnderWay.getAsBoolean())
+            return false;
+        elapsed = elapsed.plus(millis);
+        return true;
+    }
+
+    private long setBackAfter(long step) {
+        long before = logged.doubt().setBackMillis();
+        if (Math.abs(step) <= AGREEMENT_MILLIS) return before;
+        long rounding = before / DateDoubt.PRECISION + AGREEMENT_MILLIS;
+        return before - step <= rounding ? 0 : before - step;
+    }
+
+    static long valid(long dateMillis) {
+        return Math.clamp(dateMillis, 1, DateDoubt.DATE_MILLIS_MAX);
     }
 }

@@ -1,13 +1,15 @@
 package org.bellwether.node.time;
 
 import java.time.Instant;
-import java.util.function.LongSupplier;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Raft;
@@ -15,48 +17,76 @@ import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's clocks, which the log carries: the leader stamps every entry of commands.
 public final class ClusterTime {
+
+    private final NodeId self;
     private final RowStorage storage;
     private final Machine machine;
     private final NodeContext context;
     private final Loop loop;
-    
+    private final WallClockExchange wallClocks;
     private final ClusterClock clock;
+    private final ClockReports reports = new ClockReports();
     private final UpgradeAnnouncement announcement;
-    
     private long lastAppliedTerm;
     /// The last term whose leader's time this node knows.
-    private long knownTerm;
+    private long knownTerm = -1;
+    private Stamp logged = Stamp.NONE;
+    /// Counted since the last entry of another leader, and not reported yet.
+    private long downtimeMillis;
 
-    public ClusterTime(NodeSettings settings, Loop loop, LongSupplier wallMillis, LocalState state,
-            NodeContext context) {
-        
+    /// @param hasEntryUnderWay whether this leader has begun an entry that is not applied yet
+    public ClusterTime(NodeSettings settings, Platform platform, LocalState state,
+            Transport transport, NodeContext context, BooleanSupplier hasEntryUnderWay) {
+        this.self = settings.self();
         this.storage = state.storage();
         this.machine = state.machine();
         this.context = context;
-        this.loop = loop;
-        
+        this.loop = platform.loop();
+        this.wallClocks = new WallClockExchange(self, platform, machine, transport, context);
         this.announcement = new UpgradeAnnouncement(settings.maintenance());
-        this.clock = new ClusterClock(wallMillis);
+        this.clock = new ClusterClock(hasEntryUnderWay);
     }
 
-    /// Returns the time now.
+    public WallClockExchange wallClocks() {
+        return wallClocks;
+    }
+
+    public ClockReports reports() {
+        return reports;
+    }
+
+    /// Returns the time now. A follower shows a step of the date once the log has it.
     public Stamp now() {
         var raft = context.raft();
-        return raft != null && raft.leads() ? stamp() : clock.now(loop.nanoTime());
+        return clock.hasGap() || raft != null && raft.leads()
+                ? stamp()
+                : clock.now(loop.nanoTime(), wallClocks.ownMillis());
     }
 
     /// Returns the time for the next entry of this leader.
     public Stamp stamp() {
-        return clock.stamp(loop.nanoTime());
+        long nanos = loop.nanoTime();
+        long wall = wallClocks.ownMillis();
+        var majority = wallClocks.majority(nanos, wall);
+        long before = clock.hasGap() ? clock.now(nanos, wall).elapsedMillis() : Long.MAX_VALUE;
+        var stamp = clock.decide(nanos, wall, majority);
+        downtimeMillis += Math.max(0, stamp.elapsedMillis() - before);
+        return wallClocks.isSupported()
+                ? stamp
+                : new Stamp(stamp.elapsedMillis(), stamp.dateMillis());
     }
 
     /// Returns the time for the entry that puts a version of the state machine's rules into effect.
     Stamp stampOf(int version) {
-        return version < CommitMetadata.DATES_VERSION ? stamp() : clock.firstDate(loop.nanoTime());
+        var now = stamp();
+        return now.hasDate() || version < CommitMetadata.DATES_VERSION
+                ? now
+                : new Stamp(now.elapsedMillis(), wallClocks.ownMillis());
     }
 
     public void received(Raft raft, NodeId from, PeerMessage.OfNodes message) {
@@ -64,7 +94,27 @@ public final class ClusterTime {
                 && status.elapsedMillis() > 0) {
             clock.heard(status.elapsedMillis(), loop.nanoTime());
             knownTerm = raft.term();
+            downtimeMillis = 0;
         }
+    }
+
+    public void onHeartbeat(Raft raft, long nowNanos) {
+        wallClocks.onHeartbeat(raft, nowNanos);
+        var decided = stamp();
+        if (raft.leads() && isSet(raft)) {
+            reports.downtimeCounted(downtimeMillis);
+            downtimeMillis = 0;
+        }
+        var offsets = new TreeMap<NodeId, Long>();
+        // Before version 9 this node's clock stands for the majority, and so cannot differ from it.
+        var date = wallClocks.isSupported() ? decided : now();
+        if (date.hasDate() && raft.leader() != null) {
+            for (var member : raft.membership().members()) {
+                var its = wallClocks.of(member.id(), nowNanos);
+                if (its != null) offsets.put(member.id(), its.distanceFrom(date.dateMillis()));
+            }
+        }
+        reports.update(raft.membership(), self, offsets, nowNanos);
     }
 
     /// Returns what the leader tells the other nodes; see [PeerMessage.StatusBroadcast].
@@ -87,17 +137,37 @@ public final class ClusterTime {
         var raft = context.raft();
         if (raft == null || !raft.leads()) announcement.withdraw();
         lastAppliedTerm = term;
-        clock.applied(storage.metadata().stamp(), false, loop.nanoTime());
+        follow(term);
     }
 
     public void applied(Entry entry) {
         enterTermOf(entry);
+        if (entry.kind() != Entry.Kind.COMMANDS || Payload.isUpgrade(entry.payload()))
+            wallClocks.clusterChanged();
+        // A leader applies the empty entry of its term before any write.
+        machine.onDeadline(clock.hasGap() && isOwn(entry) ? clock::deadlineSet : null);
         if (entry.kind() != Entry.Kind.COMMANDS || !Payload.hasClusterTime(entry.payload())) return;
+        if (isOwn(entry)) {
+            knownTerm = entry.term();
+            reports.dateLogged(logged, storage.metadata().stamp());
+        }
+        follow(entry.term());
+    }
+
+    private boolean isOwn(Entry entry) {
         var raft = context.raft();
-        boolean own = raft != null && raft.leads() && raft.term() == lastAppliedTerm;
-        clock.applied(storage.metadata().stamp(), own, loop.nanoTime());
-        if (own) knownTerm = entry.term();
-        if (entry.term() > knownTerm) clock.limitByLastEntry(loop.nanoTime());
+        return raft != null && raft.leads() && raft.term() == entry.term();
+    }
+
+    /// The tables have the stamp of an entry of this term.
+    private void follow(long term) {
+        logged = storage.metadata().stamp();
+        if (term > knownTerm) {
+            clock.continueFrom(logged, loop.nanoTime());
+            downtimeMillis = 0;
+        } else {
+            clock.applied(logged, loop.nanoTime());
+        }
     }
 
     /// An announcement ends with its term. After a restart, any entry can be the first of its term.

@@ -70,6 +70,11 @@ public final class Writes {
         return !stages.inbox.isEmpty() || role.execution().state().isBusy();
     }
 
+    /// Whether this leader has begun an entry of writes that is not applied yet.
+    public boolean hasEntryUnderWay() {
+        return role.execution().state().isBusy() || appendedEntries() > 0;
+    }
+
     /// Whether this follower forwards no write until its earlier ones are decided.
     public boolean areHeldBack(long term) {
         return role instanceof FollowerWrites follower && follower.awaitsEarlierWrites(term);

@@ -8,7 +8,9 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.loop.InvariantChecks;
+import org.bellwether.node.loop.Pauses;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -22,6 +24,8 @@ import org.bellwether.transport.PeerMessage;
 /// For tests of one part of a node: the node around it has a [Raft], and does nothing else.
 /// Unexpected calls fail.
 public class PartContext implements NodeContext {
+
+    private final Pauses pauses = new Pauses(ClusterConfig.DEFAULT.tick());
     private final Entry membership;
     private final Raft raft;
 
@@ -75,6 +79,11 @@ public class PartContext implements NodeContext {
     @Override
     public final Limits writeLimits() {
         return Limits.DEFAULT;
+    }
+
+    @Override
+    public final Pauses pauses() {
+        return pauses;
     }
 
     @Override

@@ -25,6 +25,7 @@ import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.node.FaultyDisk;
 import org.bellwether.node.loop.InlineLoop;
+import org.bellwether.node.loop.Pauses;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Envelope;
@@ -225,9 +226,13 @@ class LogWriterTest implements LogWriter.Owner {
     @Test
     void aDiskDoesNotHangWhileTheMachineIsSuspended() {
         var timeout = Duration.ofSeconds(20);
+        var pauses = new Pauses(Duration.ofMillis(10));
+        writer.excuse(pauses);
+        pauses.onTick(loop.nanos);
         writer.submit(entries(2, 2), List.of());
         assertFalse(writer.hasHungFor(timeout, loop.nanos));
         loop.nanos += 3600 * SECOND;
+        pauses.onTick(loop.nanos);
         assertFalse(writer.hasHungFor(timeout, loop.nanos));
         for (int second = 1; second < 20; second++) {
             loop.nanos += SECOND;

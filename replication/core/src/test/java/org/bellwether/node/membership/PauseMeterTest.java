@@ -50,7 +50,7 @@ class PauseMeterTest implements Loop {
 
     private void tickAfter(int millis) {
         nowMillis += millis;
-        meter.onTick(nanoTime());
+        meter.onTick(millis * 1_000_000L);
     }
 
     /// The first row is a crowded host, the second a container with a fifth of a processor.

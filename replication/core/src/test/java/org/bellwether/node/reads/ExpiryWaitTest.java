@@ -12,14 +12,14 @@ class ExpiryWaitTest {
     /// Returns how long a read waits while no entry is applied.
     private long millisWaited(long end, long from, long applied) {
         long now = from;
-        while (wait.continues(end, now, applied, 0))
+        while (wait.continues(end, now, applied, 0, now))
             now += ExpiryWait.RETRY.toMillis();
         return now - from;
     }
 
     @Test
     void aLivingKeyIsReadAtOnce() {
-        assertFalse(wait.continues(1_000, 999, 900, 0));
+        assertFalse(wait.continues(1_000, 999, 900, 0, 999));
     }
 
     @Test
@@ -46,14 +46,14 @@ class ExpiryWaitTest {
     @Test
     void aReadThatKeepsFindingNewerExpiredValuesEnds() {
         int attempts = 0;
-        for (long now = 5_000; wait.continues(now - 500, now, now - 600, attempts); now += 100)
+        for (long now = 5_000; wait.continues(now - 500, now, now - 600, attempts, now); now += 100)
             assertTrue(++attempts <= 250);
         assertEquals(250, attempts);
     }
 
     @Test
     void aPauseOfTheNodeDoesNotEndTheWait() {
-        assertTrue(wait.continues(1_000, 1_001, 900, 0));
-        assertTrue(wait.continues(1_000, 4_000, 900, 0));
+        assertTrue(wait.continues(1_000, 1_001, 900, 0, 0));
+        assertTrue(wait.continues(1_000, 4_000, 900, 0, 30));
     }
 }

@@ -1,10 +1,11 @@
 package org.bellwether.node.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,105 +13,286 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterClockTest {
+
     private static final long NANOS = 1_000_000;
     private static final long START = 1_700_000_000_000L;
     private static final long MINUTE = 60_000;
     private static final long HOUR = 60 * MINUTE;
+    private static final long DAY = 24 * HOUR;
+    private static final long DECADES = 50 * 365 * DAY;
 
-    private final AtomicLong wall = new AtomicLong(START);
-    private final ClusterClock clock = new ClusterClock(wall::get);
-    private long millis = 5;
+    private boolean hasEntryUnderWay;
+    private ClusterClock clock = new ClusterClock(() -> hasEntryUnderWay);
+    private Stamp logged = new Stamp(START, START);
+    private long trueMillis = START;
+    private long nanos = 5 * NANOS;
+    private int voters = 3;
 
-    private void pass(long passed) {
-        millis += passed;
-        wall.addAndGet(passed);
+    private void pass(long millis) {
+        nanos += millis * NANOS;
+        trueMillis += millis;
     }
 
-    /// A time from before version 4 of the rules.
-    private static Stamp old(long elapsedMillis) {
-        return new Stamp(elapsedMillis, 0);
+    private void restartAfter(long downtime) {
+        pass(downtime);
+        clock = new ClusterClock(() -> hasEntryUnderWay);
+        clock.continueFrom(logged, nanos);
     }
 
-    private Stamp stamp() {
-        return clock.stamp(millis * NANOS);
+    /// Logs an entry as the leader.
+    ///
+    /// @param errors of the clocks that answer; the first is the leader's
+    private Stamp log(long... errors) {
+        var clocks = Arrays.stream(errors).mapToObj(error -> DateRange.at(trueMillis + error));
+        var stamp = clock.decide(nanos, trueMillis + errors[0],
+                DateRange.ofMajority(clocks.toList(), voters));
+        logged = Stamp.ofStored(stamp.elapsedMillis(), stamp.storedDate());
+        clock.applied(logged, nanos);
+        return logged;
     }
 
-    private long now() {
-        return clock.now(millis * NANOS).elapsedMillis();
-    }
-
-    @Test
-    void clockStartsAtTheWallClockIfTheLogHasNoTime() {
-        assertEquals(START, now());
-        pass(MINUTE);
-        assertEquals(START + MINUTE, now());
+    private long elapsed() {
+        return clock.now(nanos, trueMillis).elapsedMillis();
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {-HOUR, HOUR, 365 * 24 * HOUR, Long.MAX_VALUE / 4})
+    @ValueSource(longs = {-DECADES, -HOUR, HOUR, DECADES})
+    void oneWrongClockOfThreeChangesNothing(long error) {
+        restartAfter(HOUR);
+        assertEquals(new Stamp(START + HOUR, START + HOUR), log(error, 0, 0));
+        pass(MINUTE);
+        assertEquals(new Stamp(trueMillis, trueMillis), log(-error, 0), "a voter is down");
+        assertEquals(new Stamp(trueMillis, trueMillis), log(error), "no majority answers");
+    }
+
+    @Test
+    void dateFollowsTheMajorityAndElapsedTimeDoesNot() {
+        restartAfter(0);
+        log(0, 0, 0);
+        assertEquals(new Stamp(START, START), log(50, 50, 50), "no step");
+        assertEquals(new Stamp(START, START + HOUR), log(0, HOUR, HOUR));
+        assertEquals(START - HOUR, log(-HOUR, 0, -HOUR).dateMillis());
+        assertEquals(START, logged.elapsedMillis());
+    }
+
+    @Test
+    void downtimeCountsOnceAMajorityAgrees() {
+        restartAfter(HOUR);
+        assertEquals(START, log(-DECADES, 0).elapsedMillis());
+        assertTrue(logged.doubt().isUnconfirmed());
+        clock.deadlineSet(START + MINUTE);
+        pass(MINUTE);
+        assertEquals(START + MINUTE, log(-DECADES, 0).elapsedMillis());
+
+        assertEquals(new Stamp(trueMillis, trueMillis), log(-DECADES, 0, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateDowntimeDoesNotShortenANewTtl(boolean isApplied) {
+        restartAfter(HOUR);
+        log(-DECADES, 0);
+        if (isApplied) clock.deadlineSet(START + MINUTE);
+        hasEntryUnderWay = !isApplied;
+
+        assertEquals(new Stamp(START, trueMillis), log(-DECADES, 0, 0));
+    }
+
+    @Test
+    void lagOfAnUnconfirmedDateIsNoDowntime() {
+        restartAfter(HOUR);
+        log(-DECADES, 0);
+        restartAfter(MINUTE);
+
+        assertEquals(new Stamp(START, trueMillis), log(0, 0, 0));
+    }
+
+    @Test
+    void followerOfALeaderThatLacksDowntimeDoesNotConfirmItsDate() {
+        restartAfter(HOUR);
+        clock.decide(nanos, trueMillis, DateRange.at(trueMillis));
+        clock.heard(START, nanos);
+
+        assertTrue(log(0, -DECADES).doubt().isUnconfirmed());
+        assertFalse(log(0, 0).doubt().isUnconfirmed());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-DECADES, -DAY, -MINUTE})
+    void correctionOfASlowClockIsNoDowntime(long error) {
+        voters = 1;
+        for (long each : new long[]{error, error, 0}) {
+            restartAfter(0);
+            assertEquals(START, log(each).elapsedMillis());
+        }
+        assertEquals(new Stamp(START, START), logged);
+        restartAfter(DAY);
+        assertEquals(START + DAY, log(0).elapsedMillis());
+    }
+
+    @Test
+    void correctionInSeveralStepsIsNoDowntime() {
+        voters = 1;
+        for (long error : new long[]{-DECADES, -DECADES / 2, -DECADES / 10, 0}) {
+            restartAfter(0);
+            assertEquals(START, log(error).elapsedMillis());
+        }
+    }
+
+    @Test
+    void secondFastBootAddsNoTime_andRealDowntimeStillCounts() {
+        voters = 1;
+        for (int boot = 0; boot < 3; boot++) {
+            restartAfter(0);
+            assertEquals(START + DECADES, log(DECADES).elapsedMillis());
+            assertEquals(START, log(0).dateMillis());
+        }
+        restartAfter(HOUR);
+        assertEquals(START + DECADES + HOUR, log(0).elapsedMillis());
+    }
+
+    @Test
+    void elapsedTimeAdvancesWhateverFalseDowntimeItHas() {
+        logged = new Stamp(START + 10 * DECADES, START);
+        restartAfter(HOUR);
+        log(0, 0);
+        pass(MINUTE);
+        assertEquals(new Stamp(START + 10 * DECADES + HOUR + MINUTE, trueMillis), log(0, 0));
+    }
+
+    /// The log is the same as after a downtime of that length.
+    @ParameterizedTest
+    @ValueSource(longs = {0, 74, 100, 101, HOUR})
+    void restartCountsAtMostATenthOfASecondOfDriftAsDowntime(long drift) {
+        restartAfter(0);
+        log(0, 0);
+        log(drift, drift);
+        restartAfter(0);
+        assertEquals(new Stamp(START + (drift <= 100 ? drift : 0), START + drift),
+                log(drift, drift));
+    }
+
+    @Test
+    void leadersTimeReplacesTheOwnEstimate() {
+        restartAfter(HOUR);
+        clock.decide(nanos, trueMillis, DateRange.at(trueMillis));
+        assertEquals(START + HOUR, elapsed());
+        clock.heard(START + 10, nanos);
+        pass(MINUTE);
+        clock.applied(new Stamp(START + 20, START + 20), nanos);
+        assertEquals(START + 10 + MINUTE, elapsed(),
+                "an entry that arrives late sets nothing back");
+    }
+
+    /// Otherwise no key would expire until this clock has reached the entry's time.
+    @Test
+    void clockRunsOnFromAnEntryThatIsAheadOfIt() {
+        clock.heard(START, nanos);
+        clock.applied(new Stamp(START + HOUR, START), nanos);
+        pass(MINUTE);
+        assertEquals(new Stamp(START + HOUR + MINUTE, START + MINUTE), log(0, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10", "-3600000, 0", "3600000, 60000"})
+    void clockThatRanAheadOfAnUnheardLeaderGoesBack_butNotBehindItsEntry(long wallSinceEntry,
+            long expectedSinceEntry) {
+        clock.heard(START + MINUTE, nanos);
+        clock.continueFrom(logged, nanos);
+        assertEquals(START + expectedSinceEntry,
+                log(wallSinceEntry, wallSinceEntry).elapsedMillis());
+    }
+
+    @Test
+    void clockRunsOnFromTheLogIfTheLeaderIsBehindIt() {
+        clock.continueFrom(new Stamp(START + HOUR, START), nanos);
+        clock.heard(START, nanos);
+        pass(MINUTE);
+        assertEquals(START + HOUR + MINUTE, elapsed());
+    }
+
+    /// The wrong clock takes any value, and the third voter is often down.
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void elapsedTimeNeverOutrunsTheTrueTimeWhileATtlRuns(long seed) {
+        var random = new SplittableRandom(seed);
+        restartAfter(0);
+        long lagOfLiveKeys = 0;
+        for (int i = 0; i < 10_000; i++) {
+            long millis = random.nextLong(10_000, DAY);
+            if (random.nextInt(3) == 0) restartAfter(millis);
+            long error = random.nextLong(-DECADES, DECADES);
+            var stamp = random.nextBoolean() ? log(error, 0) : log(error, 0, 0);
+            long lag = trueMillis - stamp.elapsedMillis();
+            assertTrue(lag >= lagOfLiveKeys && stamp.dateMillis() <= trueMillis, "seed " + seed);
+            if (random.nextBoolean()) {
+                clock.deadlineSet(Long.MAX_VALUE);
+                lagOfLiveKeys = lag;
+            }
+        }
+    }
+
+    // Before cluster version 4.
+
+    @Test
+    void clockStartsAtTheWallClockIfTheLogHasNoTime() {
+        assertEquals(START, elapsed());
+        pass(MINUTE);
+        assertEquals(START + MINUTE, elapsed());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-HOUR, HOUR, DECADES, Long.MAX_VALUE / 4})
     void clockFollowsAJumpOfTheWallClockByOneSixteenthOfRealTime(long jump) {
-        now();
-        wall.addAndGet(jump);
-        assertEquals(START, now(), "the jump itself has no effect");
+        elapsed();
+        trueMillis += jump;
+        assertEquals(START, elapsed(), "the jump itself has no effect");
         for (int i = 0; i < 60; i++) {
             pass(1000);
-            now();
+            elapsed();
         }
-        long slewed = jump < 0 ? -MINUTE / 16 : MINUTE / 16;
-        assertEquals(START + MINUTE + slewed, now());
+        assertEquals(START + MINUTE + Long.signum(jump) * MINUTE / 16, elapsed());
     }
 
     @Test
     void clockStopsSlewingAtTheWallClock() {
-        now();
-        wall.addAndGet(HOUR);
+        elapsed();
+        trueMillis += HOUR;
         pass(16 * HOUR);
-        assertEquals(wall.get(), now());
+        assertEquals(trueMillis, elapsed());
         pass(HOUR);
-        assertEquals(wall.get(), now());
+        assertEquals(trueMillis, elapsed());
     }
 
-    /// The new leader's wall clock may be an hour off. Its cluster time is the last logged time
-    /// plus the time since it applied that entry.
     @ParameterizedTest
     @ValueSource(longs = {-HOUR, 0, HOUR})
     void newLeaderContinuesFromTheLastLoggedTime(long wallClockError) {
-        wall.addAndGet(wallClockError);
-        clock.applied(old(START - 100), false, millis * NANOS);
+        trueMillis += wallClockError;
+        clock.continueFrom(new Stamp(START - 100, 0), nanos);
         pass(MINUTE);
-        long expected = START - 100 + MINUTE;
-        assertTrue(Math.abs(now() - expected) <= MINUTE / 16, "off by " + (now() - expected));
-    }
-
-    @Test
-    void followerAdoptsTheLeadersTime() {
-        clock.applied(old(START), false, millis * NANOS);
-        pass(MINUTE);
-        now();
-        clock.applied(old(START + 100), false, millis * NANOS);
-        assertEquals(START + 100, now(), "the leader's clock is slower");
+        assertTrue(Math.abs(elapsed() - (START - 100 + MINUTE)) <= MINUTE / 16);
     }
 
     /// A leader whose clock is behind may log the last time of its predecessor again. If a follower
-    /// ignored that, its clock would be ahead, and keys would expire early once it leads (seed
-    /// 16162 of the simulation).
-    @Test
-    void followerAdoptsARepeatedTime() {
-        clock.applied(old(START), false, millis * NANOS);
+    /// ignored that, its clock would be ahead, and keys would expire early once it leads.
+    @ParameterizedTest
+    @ValueSource(longs = {0, 100})
+    void followerAdoptsTheLeadersTime(long passedOnLeader) {
+        clock.continueFrom(new Stamp(START, 0), nanos);
         pass(MINUTE);
-        now();
-        clock.applied(old(START), false, millis * NANOS);
-        assertEquals(START, now());
+        elapsed();
+        clock.continueFrom(new Stamp(START + passedOnLeader, 0), nanos);
+        assertEquals(START + passedOnLeader, elapsed());
     }
 
     @Test
     void leaderIsNotSetBackByItsOwnEntries() {
-        long logged = now();
+        long first = elapsed();
         pass(50);
-        clock.applied(old(logged), true, millis * NANOS);
-        assertEquals(START + 50, now());
-        clock.applied(old(START + HOUR), true, millis * NANOS);
-        assertEquals(START + HOUR, now(), "the clock is never behind the log");
+        clock.applied(new Stamp(first, 0), nanos);
+        assertEquals(START + 50, elapsed());
+        clock.applied(new Stamp(START + HOUR, 0), nanos);
+        assertEquals(START + HOUR, elapsed(), "the clock is never behind the log");
     }
 
     @ParameterizedTest
@@ -119,93 +301,12 @@ class ClusterClockTest {
         var random = new SplittableRandom(seed);
         long last = 0;
         for (int i = 0; i < 10_000; i++) {
-            millis += random.nextInt(100);
-            wall.set(random.nextInt(10) == 0 ? random.nextLong() : wall.get() + 50);
-            long next = now();
+            pass(random.nextInt(100));
+            if (random.nextInt(10) == 0) trueMillis = ClusterClock.valid(random.nextLong());
+            long next = elapsed();
             assertTrue(next >= last, "seed " + seed + ": from " + last + " to " + next);
             last = next;
-            if (random.nextInt(3) == 0) clock.applied(old(last), true, millis * NANOS);
+            if (random.nextInt(3) == 0) clock.applied(new Stamp(last, 0), nanos);
         }
-    }
-
-    // Version 4 of the rules.
-
-    @Test
-    void dateFollowsTheLeadersWallClockAndElapsedTimeDoesNot() {
-        clock.applied(new Stamp(START, START), true, millis * NANOS);
-        pass(MINUTE);
-        assertEquals(new Stamp(START + MINUTE, START + MINUTE), stamp());
-        wall.addAndGet(HOUR);
-        assertEquals(new Stamp(START + MINUTE, START + MINUTE + HOUR), stamp());
-        wall.addAndGet(-2 * HOUR);
-        assertEquals(new Stamp(START + MINUTE, START + MINUTE - HOUR), stamp());
-        wall.addAndGet(HOUR - 50);
-        assertEquals(new Stamp(START + MINUTE, START + MINUTE), stamp(), "no jump");
-    }
-
-    @Test
-    void downtimeCountsAsTheWallClockShowsIt() {
-        wall.addAndGet(HOUR);
-        clock.applied(new Stamp(5_000, START), false, millis * NANOS);
-        assertEquals(new Stamp(5_000 + HOUR, START + HOUR), stamp());
-        wall.addAndGet(-10 * HOUR);
-        clock.applied(new Stamp(6_000, START + 1_000), false, millis * NANOS);
-        assertEquals(new Stamp(6_000, wall.get()), stamp(),
-                "a wall clock that was set back counts as no time");
-    }
-
-    /// The log is the same as after a downtime of that length.
-    @ParameterizedTest
-    @ValueSource(longs = {0, 74, 100, 101, HOUR})
-    void restartCountsAtMostATenthOfASecondOfDriftAsDowntime(long drift) {
-        clock.applied(new Stamp(5_000, START), true, millis * NANOS);
-        wall.addAndGet(drift);
-        var restarted = new ClusterClock(wall::get);
-        restarted.applied(stamp(), false, millis * NANOS);
-        assertEquals(new Stamp(5_000 + (drift <= 100 ? drift : 0), START + drift),
-                restarted.stamp(millis * NANOS));
-    }
-
-    /// A node with a wrong wall clock must not end durations early when it leads.
-    @Test
-    void leadersTimeReplacesTheEstimateOfTheWallClock() {
-        wall.addAndGet(HOUR);
-        clock.applied(new Stamp(START, START), false, millis * NANOS);
-        assertEquals(START + HOUR, now());
-        clock.heard(START + 10, millis * NANOS);
-        assertEquals(START + 10, now());
-        pass(MINUTE);
-        clock.applied(new Stamp(START + 20, START + 20), false, millis * NANOS);
-        assertEquals(START + 10 + MINUTE, now(), "an entry that arrives late sets nothing back");
-    }
-
-    /// A node that starts with a wall clock that is ahead may lead too briefly to tell the others its time. If their clocks
-    /// waited for its entries' time, no key would expire until then (seed 2612265607 of the simulation).
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void clockRunsOnFromAnEntryThatIsAheadOfIt(boolean own) {
-        clock.heard(START, millis * NANOS);
-        clock.applied(new Stamp(START + HOUR, START), own, millis * NANOS);
-        pass(MINUTE);
-        assertEquals(new Stamp(START + HOUR + MINUTE, START + MINUTE), stamp());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"10, 10", "-3600000, 0", "3600000, 60000"})
-    void clockThatRanAheadOfAnUnheardLeaderGoesBack_butNotBehindItsEntry(long wallSinceEntry,
-            long expectedSinceEntry) {
-        clock.heard(START + MINUTE, millis * NANOS);
-        wall.set(START + wallSinceEntry);
-        clock.applied(new Stamp(START, START), false, millis * NANOS);
-        clock.limitByLastEntry(millis * NANOS);
-        assertEquals(START + expectedSinceEntry, now());
-    }
-
-    @Test
-    void clockRunsOnFromTheLogIfTheLeaderIsBehindIt() {
-        clock.applied(new Stamp(START + HOUR, START), false, millis * NANOS);
-        clock.heard(START, millis * NANOS);
-        pass(MINUTE);
-        assertEquals(START + HOUR + MINUTE, now());
     }
 }

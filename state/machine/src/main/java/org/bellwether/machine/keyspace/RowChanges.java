@@ -1,6 +1,8 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.List;
+import java.util.function.LongConsumer;
+import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 
@@ -17,5 +19,12 @@ public record RowChanges(List<RowStorage.Change> changes, CommitMetadata metadat
             storage.replace(changes, next);
         else
             storage.commit(changes, next);
+    }
+
+    public void forEachDeadline(LongConsumer action) {
+        for (var change : changes) {
+            var row = change.value();
+            if (row != null && row.expires() != Versioned.NEVER) action.accept(row.expires());
+        }
     }
 }
