@@ -347,11 +347,11 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private static void writeTablesOwner(NodeFolder folder) {
+    private static void repairSmallFiles(NodeFolder folder) {
         try {
-            folder.writeTablesOwner();
+            folder.repairSmallFiles();
         } catch (IOException broken) {
-            log.warn("cannot write the file that names the cluster of the data: {}",
+            log.warn("cannot write a small file in the data directory: {}",
                     broken.toString());
         }
     }
@@ -396,7 +396,7 @@ public final class Server implements AutoCloseable {
         loop.execute(() -> backups.start(store));
         selfChecks.start(loop);
         loop.execute(scrub::start);
-        writeTablesOwner(folder);
+        repairSmallFiles(folder);
         securityTasks.writeAccess();
         warnAboutUnderscores(config);
         preparation.run(client(Runnable::run));

@@ -39,6 +39,8 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.JoinFiles;
+import org.bellwether.server.offline.FolderCheck;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +132,16 @@ class TableRepairTest {
 
         assertEquals(1, states(1).size());
         restart(1, _ -> {});
+    }
+
+    @Test
+    void corruptJoinRecordIsRewrittenFromTheLog() throws Exception {
+        startCluster(2, StorageKind.MEMORY);
+        var node = configs.get(1).dir();
+        restart(1, _ -> Files.writeString(node.resolve(JoinFiles.MEMBERSHIP), "corrupt"));
+        running.get(1).close();
+
+        assertEquals(List.of(), FolderCheck.run(node).findings());
     }
 
     @Test
@@ -250,7 +262,8 @@ class TableRepairTest {
         for (int number = 1; number <= nodes; number++) {
             var usual = servers.config(number);
             configs.add(new ServerConfig(usual.dir(), usual.endpoints(), usual.security(), kind,
-                    usual.memory(), usual.cluster(), maintenance, usual.limits(), usual.placement()));
+                    usual.memory(), usual.cluster(), maintenance, usual.limits(),
+                    usual.placement()));
         }
         running.addAll(servers.startCluster(nodes, number -> configs.get(number - 1)));
         var client = running.getFirst().client(Runnable::run);

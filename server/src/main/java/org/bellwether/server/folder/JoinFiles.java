@@ -101,6 +101,16 @@ public final class JoinFiles {
         return self == null ? null : new JoinRecord(self, list.members(), list.security());
     }
 
+    /// Rewrites the membership if it is corrupt. The file must stay, because it shows that this node
+    /// has joined its cluster, and has not created it.
+    void repair(Identity identity, Membership committed) throws IOException {
+        try {
+            read(identity);
+        } catch (IOException | IllegalArgumentException corrupt) {
+            write(committed);
+        }
+    }
+
     private static int crcOf(byte[] bytes) {
         var crc = new CRC32C();
         crc.update(bytes, 0, bytes.length);

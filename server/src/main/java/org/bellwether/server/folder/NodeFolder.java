@@ -59,6 +59,7 @@ public final class NodeFolder implements AutoCloseable {
     private final JoinRecord joinRecord;
     /// In the log, committed or not.
     private final Membership latestMembership;
+    private final Membership committedMembership;
     private final Member listed;
     private final List<Address> formerAddresses;
     /// The log for [#readClosedLog]. Used on the disk thread.
@@ -75,6 +76,9 @@ public final class NodeFolder implements AutoCloseable {
         var listed = joinRecord(dir, identity, recovered, history);
         this.listed = listed.self();
         this.latestMembership = Membership.decode(recovered.memberships().getLast().payload());
+        this.committedMembership = Membership.decode(recovered.memberships().stream()
+                .filter(entry -> entry.index() <= recovered.commitIndex())
+                .reduce((_, later) -> later).orElse(recovered.memberships().getFirst()).payload());
         this.http = config.http() == null ? listed.self().http() : config.http();
         this.peer = config.peer() == null ? listed.self().peer() : config.peer();
         this.joinRecord = at(config.endpoints().publicAddresses(http, peer), config.placement(),
@@ -170,7 +174,7 @@ public final class NodeFolder implements AutoCloseable {
             return new JoinFiles(dir).read(identity);
         } catch (IOException | IllegalArgumentException broken) {
             if (isListed) {
-                logger.warn("ignoring a file that this node no longer needs: {}",
+                logger.warn("a file will be rewritten from the log: {}",
                         broken.getMessage());
                 return null;
             }
@@ -250,14 +254,16 @@ public final class NodeFolder implements AutoCloseable {
         return found;
     }
 
-    /// Writes the file that names the cluster of the tables, unless it is intact. Called after the
+    /// Writes the file that names the cluster of the tables, and the join record, unless they are intact. Called after the
     /// tables were found to match the log.
     ///
-    /// @throws IOException if the file cannot be written, for example on a full disk; the next
+    /// @throws IOException if a file cannot be written, for example on a full disk; the next
     ///                     start tries again
-    public void writeTablesOwner() throws IOException {
+    public void repairSmallFiles() throws IOException {
         var folder = dir.resolve(Tables.FOLDER);
         if (TablesOwner.readIfIntact(folder) == null) TablesOwner.write(folder, identity.cluster());
+        if (committedMembership.find(identity.node()) != null)
+            new JoinFiles(dir).repair(identity, committedMembership);
     }
 
     /// Returns the settings for the node's first certificate; null if the cluster is open.
