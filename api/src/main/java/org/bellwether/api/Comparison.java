@@ -21,6 +21,8 @@ public interface Comparison extends AutoCloseable {
 
     /// Computes the digest of a range, for at most `keysMax` rows. A large collection has many rows.
     ///
+    /// Without `to`, the range also ends after about 32 MiB.
+    ///
     /// @param from   first key of the range, whether it exists or not
     /// @param to     first key after the range; null if there is none
     /// @param done   called on the event loop

@@ -38,7 +38,7 @@ public final class VerifyCommand implements Runnable {
     private static final String CORRUPT = "data is corrupt";
 
     @Option(names = "--range-keys", paramLabel = "N",
-            description = "Number of keys in a range (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of keys in a range (default: ${DEFAULT-VALUE}).")
     private int rangeKeys = 20_000;
 
     @Mixin
@@ -241,9 +241,15 @@ public final class VerifyCommand implements Runnable {
         var found = new LinkedHashMap<String, Range>();
         for (var node : List.copyOf(compared)) {
             try {
-                found.put(node.name(), found.isEmpty()
-                        ? range(node, from, null)
-                        : exactRange(node, from, found.firstEntry().getValue().next()));
+                String to = found.isEmpty() ? null : found.firstEntry().getValue().next();
+                var range = range(node, from, to);
+                // Nodes of different releases may end the last range at different sizes.
+                if ("".equals(to) && !range.next().isEmpty()) {
+                    compared.remove(node);
+                    compared.addFirst(node);
+                    return ranges(compared, from, leftOut);
+                }
+                found.put(node.name(), to == null ? range : exact(range));
             } catch (Failure failed) {
                 var why = String.valueOf(failed.getMessage());
                 compared.remove(node);
@@ -267,8 +273,7 @@ public final class VerifyCommand implements Runnable {
     }
 
     /// If the range has more keys than one request covers, the node differs in any case.
-    private Range exactRange(Opened node, String from, String to) {
-        var range = range(node, from, to);
+    private static Range exact(Range range) {
         return range.next().isEmpty()
                 ? range
                 : new Range(range.keys(), "more than " + range.keys() + " keys", "");

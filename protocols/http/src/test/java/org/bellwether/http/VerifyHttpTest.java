@@ -63,6 +63,18 @@ class VerifyHttpTest {
     }
 
     @Test
+    void aRangeOfLargeValuesEndsEarly_unlessItsEndIsGiven() throws Exception {
+        try (var node = new HttpNode(folder, Limits.DEFAULT)) {
+            for (int i = 10; i < 50; i++)
+                node.put("k" + i, "v".repeat(1_000_000));
+            var view = open(node);
+
+            assertEquals("34", field(ask(node, 200, "GET", view), "keys"));
+            assertEquals("40", field(ask(node, 200, "GET", view + "?to_b64=bA"), "keys"));
+        }
+    }
+
+    @Test
     void anEntryThatIsPastOrNeverAppliedIsAConflict() throws Exception {
         try (var node = new HttpNode(folder, Limits.DEFAULT)) {
             node.put("k", "v");

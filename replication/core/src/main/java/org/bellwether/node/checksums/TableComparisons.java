@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class TableComparisons {
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
+    /// Ends a range that has no given end. A longer one would occupy the background thread, and the
+    /// other nodes' views would expire meanwhile.
+    private static final long RANGE_BYTES_MAX = 32 << 20;
+
     private final SnapshotStorage storage;
     private final Supplier<KeyView> views;
     private final Loop loop;
@@ -137,14 +141,16 @@ public final class TableComparisons {
             var digest = new View.Digest();
             long[] rows = {0};
             long[] keys = {0};
+            long[] bytes = {0};
             var next = new Bytes[1];
             view.scan(from, (key, value) -> {
                 if (to != null && key.compareTo(to) >= 0) return false;
-                if (rows[0]++ == keysMax) {
+                if (rows[0]++ == keysMax || to == null && bytes[0] >= RANGE_BYTES_MAX) {
                     next[0] = key;
                     return false;
                 }
                 if (catalog.databaseOf(key) != Catalog.NO_DATABASE) keys[0]++;
+                bytes[0] += key.length() + value.value().length();
                 return digest.visit(key, value);
             });
             return new Range(keys[0], digest.value(), next[0]);
