@@ -240,7 +240,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// What the sender knows about corruption of its data. It goes to all nodes, because each may
+    /// The state of the sender's data and scrub. It goes to all nodes, because each may
     /// lead next.
     record Integrity(NodeIntegrity state) implements PeerMessage {
         @Override

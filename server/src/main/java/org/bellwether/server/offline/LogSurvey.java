@@ -6,7 +6,7 @@ import org.bellwether.log.ReadableLog;
 import org.bellwether.raft.Entry;
 import org.jspecify.annotations.Nullable;
 
-/// What a log that may be corrupt can still add to tables.
+/// Finds the entries that a possibly corrupt log can still add to tables.
 final class LogSurvey {
     private final ReadableLog log;
     /// The last index of each run of readable entries, by its first.

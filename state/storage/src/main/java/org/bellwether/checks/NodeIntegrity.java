@@ -3,7 +3,7 @@ package org.bellwether.checks;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a node knows about corruption of its own data.
+/// The known corruption of a node's own data.
 public record NodeIntegrity(TableState tables, ScrubStatus scrub) {
     public enum TableState {
         INTACT,

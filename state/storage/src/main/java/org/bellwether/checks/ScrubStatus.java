@@ -1,6 +1,6 @@
 package org.bellwether.checks;
 
-/// What a node's scrub has found. Times are in milliseconds since 1970 by that node's clock, and 0
+/// The results of a node's scrub. Times are in milliseconds since 1970 by that node's clock, and 0
 /// for never.
 ///
 /// @param hasCorruptFile whether a file is corrupt that a snapshot would not repair, such as a part

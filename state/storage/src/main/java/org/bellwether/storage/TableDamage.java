@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param reason for operators; it may name a file
 public record TableDamage(Severity severity, String reason) {
 
-    /// What the damage leaves of the tables. The worst comes last.
+    /// How usable the tables remain. The worst comes last.
     public enum Severity {
         /// Some rows cannot be read. A read of them fails, so all answers are still right.
         BAD_BLOCK,

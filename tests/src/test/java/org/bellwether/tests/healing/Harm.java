@@ -9,7 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Random;
 import org.bellwether.disk.Folders;
 
-/// What happens to a file. It keeps its inode, so a node that has it open sees the change.
+/// A kind of damage to a file. It keeps its inode, so a node that has it open sees the change.
 enum Harm {
     FLIP, SHORTEN, DELETE;
 

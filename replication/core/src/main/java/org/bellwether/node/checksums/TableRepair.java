@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// the majority's ([Divergence]).
 ///
 /// The log and the ballot are not in doubt, so the node keeps its identity, votes and stores
-/// entries throughout. That is why a majority can be repaired at once. What else it does depends on
+/// entries throughout. That is why a majority can be repaired at once. The rest depends on
 /// the fault:
 ///
 /// | the tables | reads | writes of its clients | entries |

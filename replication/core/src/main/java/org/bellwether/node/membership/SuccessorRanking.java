@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// A leader that must go, because it stops or was removed, takes the first of the [#order]. Any
 /// other handover has a [Demand], and happens only if a voter meets it.
 final class SuccessorRanking {
-    /// What keeps a handover from succeeding comes first, then what makes a bad leader, and then
+    /// Obstacles to a handover come first, then the faults of a bad leader, and then
     /// the operator's wishes. A mere suspicion does not justify a standby.
     private static final Comparator<Prospect> BEST_FIRST = Comparator.comparing(Prospect::contact)
             .thenComparing(Prospect::tables)

@@ -28,7 +28,7 @@ public final class RowRepair {
     private final Set<Loss> losses;
     private final TreeAudit trees;
 
-    /// What may be lost beside keys.
+    /// The kinds of data that may be lost beside keys.
     public enum Loss {
         SETTINGS,
         /// The effect of `SWAPDB` or `FLUSHDB` may be undone.

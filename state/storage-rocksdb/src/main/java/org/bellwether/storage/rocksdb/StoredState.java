@@ -15,7 +15,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/// What a start finds in the folder of the tables, before it opens them for writing. That step
+/// The state of the tables' folder, read before a start opens them for writing. That step
 /// deletes the files that the `MANIFEST` does not list, even if the `MANIFEST` is what is damaged.
 ///
 /// @param origin as in [org.bellwether.storage.Storage#origin]
