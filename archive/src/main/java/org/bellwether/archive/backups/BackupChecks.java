@@ -40,7 +40,7 @@ public final class BackupChecks {
                 || note.text(Field.UPLOADER).equals(store.node().self().id().toString())
                 || hasJustWorked(note.schedule().to()))
             return null;
-        boolean isNew = store.clusterMillis() - note.number(Field.CHECKED) < VISIBLE_AFTER_MILLIS;
+        boolean isNew = note.isRecent(Field.CHECKED, store.clusterMillis(), VISIBLE_AFTER_MILLIS);
         return () -> checkLocation(note, isNew ? 0 : note.number(Field.FULL_INDEX));
     }
 

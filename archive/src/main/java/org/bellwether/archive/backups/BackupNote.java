@@ -18,6 +18,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.format.ArchiveKey;
+import org.bellwether.archive.backups.format.Dates;
 import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.checks.CheckFailure;
 import org.bellwether.checks.FailedChecks;
@@ -203,6 +204,24 @@ public final class BackupNote {
         return with(Field.LOG_INDEX, index).with(Field.LOG_REVISION, index + " " + revision);
     }
 
+    /// Returns a note with a new checked backup. [#isChainBroken] compares dates, as earlier binaries
+    /// do, so the date of the gap moves to the side of the backup on which its index lies.
+    BackupNote withBackup(FullBackup backup, long checkedMillis) {
+        long gap = isChainBroken() && backup.index() < number(Field.WANTED)
+                ? Math.max(number(Field.GAP), backup.millis() + 1)
+                : Math.min(number(Field.GAP), backup.millis());
+        return with(Field.STARTED, 0).with(Field.FULL_INDEX, backup.index())
+                .with(Field.FULL_TIME, backup.millis()).with(Field.CHECKED, checkedMillis)
+                .with(Field.FULL_BYTES, backup.index() + " " + backup.bytes())
+                .with(Field.FULL_ERROR, "").with(Field.GAP, gap);
+    }
+
+    /// Whether the time of a field is less than `millis` away. A date far in the future is wrong,
+    /// and must not count as recent until it arrives.
+    boolean isRecent(Field field, long nowMillis, long millis) {
+        return Math.abs(nowMillis - number(field)) < millis;
+    }
+
     /// Whether this is the last checked backup, with another size than it had at its check.
     boolean isResized(FullBackup backup) {
         var index = backup.index() + " ";
@@ -282,8 +301,10 @@ public final class BackupNote {
 
     /// Returns the failures of a check on all nodes, except those under an earlier schedule.
     public List<CheckFailure> failuresOf(SelfCheck check, KeyValueStore store) {
+        long since = number(Field.SINCE);
+        boolean isSinceWrong = Dates.goesBack(since, store.clusterMillis());
         return FailedChecks.of(store).stream()
-                .filter(each -> each.check() == check && each.millis() > number(Field.SINCE))
+                .filter(each -> each.check() == check && (isSinceWrong || each.millis() > since))
                 .toList();
     }
 
@@ -302,7 +323,7 @@ public final class BackupNote {
     /// Whether the uploader may answer [#syncing]. One with an earlier binary ignores it.
     public boolean canSync(long nowMillis) {
         return number(Field.SYNC_KNOWN) == number(Field.CHOSEN)
-                || nowMillis - number(Field.CHOSEN) < TAKEOVER_MILLIS;
+                || isRecent(Field.CHOSEN, nowMillis, TAKEOVER_MILLIS);
     }
 
     /// Whether a backup is under way, or is asked for and has not failed.
@@ -312,10 +333,11 @@ public final class BackupNote {
                         && text(Field.FULL_ERROR).isEmpty();
     }
 
-    /// Returns the age of the last checked backup; before the first, that of the schedule.
+    /// Returns the age of the last checked backup; before the first, that of the schedule. One from
+    /// the future counts as old, because its age is unknown, and 0 would silence the alert.
     public Duration age(long nowMillis) {
         long time = number(number(Field.FULL_TIME) > 0 ? Field.FULL_TIME : Field.SINCE);
-        return Duration.ofMillis(Math.max(0, nowMillis - time));
+        return Duration.ofMillis(Math.abs(nowMillis - time));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.Dates;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,8 @@ public record BackupSchedule(ArchiveLocation to, @Nullable Path keyFile, Duratio
     public static final List<String> NAMES = List.of("to", "key_file", "every", "at", "log_every",
             "keep", "keep_daily", "keep_weekly");
     private static final int PATH_CHARS_MAX = 1024;
+    /// Leaves the decision to the date while that is right.
+    private static final Duration LATE_MAX = Duration.ofMinutes(1);
     private static final Pattern TIME = Pattern.compile("(\\d{1,6}) ?(s|m|min|h|d)");
 
     /// Parses the texts of [#fields]. Absent ones have their defaults, and unknown ones are ignored.
@@ -108,6 +111,14 @@ public record BackupSchedule(ArchiveLocation to, @Nullable Path keyFile, Duratio
         for (int i = 0; i < NAMES.size(); i++)
             fields.put(NAMES.get(i), values.get(i).toString());
         return fields;
+    }
+
+    /// Whether the backup after one of `lastMillis` is due. A date that goes back must not delay it.
+    ///
+    /// @param passed at least so much time has passed since that backup, by a monotonic clock
+    boolean isDue(long lastMillis, long nowMillis, Duration passed) {
+        return nowMillis >= nextAfter(lastMillis) || Dates.goesBack(lastMillis, nowMillis)
+                || passed.compareTo(every.plus(LATE_MAX)) > 0;
     }
 
     /// Returns when the backup is due that follows one of this time, in milliseconds since 1970.

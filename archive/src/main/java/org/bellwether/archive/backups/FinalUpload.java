@@ -11,6 +11,7 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ArchiveEnd;
 import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.Dates;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.node.snapshots.CommittedLog;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public final class FinalUpload {
     FinalUpload(BackupNote note, CommittedLog entries) {
         this.note = note;
         this.applied = new ArchiveEnd(entries.lastIndex(),
-                Math.max(entries.lastMillis(), note.number(Field.LOG_TIME)));
+                Dates.after(note.number(Field.LOG_TIME), entries.lastMillis()));
     }
 
     /// Returns the index after which the upload may need the log.
@@ -112,7 +113,7 @@ public final class FinalUpload {
                     note.schedule().to(), why);
             return;
         }
-        long until = Math.max(note.number(Field.LOG_TIME), note.number(Field.SINCE));
+        long until = note.number(note.number(Field.LOG_TIME) > 0 ? Field.LOG_TIME : Field.SINCE);
         log.warn(
                 "the backups in {} may lack the writes since {}, because the final upload failed: {}."
                         + " {} has them, and `bell backup` saves them to a file",

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.DamagedObjectException;
@@ -26,6 +27,8 @@ final class FullBackupTask extends UploadTask {
 
     private boolean isListed;
     private @Nullable FullBackup newest;
+    /// When this task first saw that backup.
+    private long newestNanos = System.nanoTime();
     private boolean isThinnedOut;
     /// Saves a download of that backup for each retry of failed deletions.
     private @Nullable FullBackup verifiedBase;
@@ -47,13 +50,13 @@ final class FullBackupTask extends UploadTask {
 
     @Override
     Duration step(ClusterArchive archive) throws IOException {
-        if (!isListed) newest = archive.list().newest();
+        if (!isListed) setNewest(archive.list().newest());
         isListed = true;
         var backup = newest;
         if (backup == null || isDue(backup, node.current())) {
             if (!isThinnedOut) makeRoom(archive);
             backup = upload(archive);
-            newest = backup;
+            setNewest(backup);
             verifiedBase = null;
             isThinnedOut = false;
         }
@@ -65,12 +68,14 @@ final class FullBackupTask extends UploadTask {
         return Duration.ofMillis(Math.clamp(left, 1, PAUSE_MILLIS_MAX));
     }
 
+    private void setNewest(@Nullable FullBackup backup) {
+        if (!Objects.equals(backup, newest)) newestNanos = System.nanoTime();
+        newest = backup;
+    }
+
     private boolean isDue(FullBackup last, UploaderNode.Current now) {
-        var schedule = node.schedule();
-        // A clock that was far ahead must not hold the schedule up.
-        boolean isFromFuture = last.millis() - now.millis() > schedule.every().toMillis();
-        return last.index() < now.note().number(Field.WANTED)
-                || now.millis() >= schedule.nextAfter(last.millis()) || isFromFuture;
+        return last.index() < now.note().number(Field.WANTED) || node.schedule().isDue(
+                last.millis(), now.millis(), Duration.ofNanos(System.nanoTime() - newestNanos));
     }
 
     private FullBackup upload(ClusterArchive archive) throws IOException {
@@ -103,10 +108,7 @@ final class FullBackupTask extends UploadTask {
     private void record(FullBackup backup, long nowMillis) throws IOException {
         node.change(note -> note.number(Field.FULL_INDEX) == backup.index()
                 ? note.with(Field.STARTED, 0)
-                : note.with(Field.STARTED, 0).with(Field.FULL_INDEX, backup.index())
-                        .with(Field.FULL_TIME, backup.millis()).with(Field.CHECKED, nowMillis)
-                        .with(Field.FULL_BYTES, backup.index() + " " + backup.bytes())
-                        .with(Field.FULL_ERROR, ""));
+                : note.withBackup(backup, nowMillis));
     }
 
     /// The last attempt may have failed for lack of space.

@@ -30,9 +30,9 @@ final class UploaderChoice {
         if (replicas.isEmpty()) return leader;
         int at = replicas.indexOf(current);
         // An upload can be overdue only because it is long. A successor would begin it again.
-        long activeMillis = Math.max(note.number(Field.CHOSEN), note.number(Field.LOG_PROGRESS));
-        boolean hasFailed = !isBusy && !note.error().isEmpty()
-                && nowMillis - activeMillis > FAILING_MAX.toMillis();
+        boolean isActive = note.isRecent(Field.CHOSEN, nowMillis, FAILING_MAX.toMillis())
+                || note.isRecent(Field.LOG_PROGRESS, nowMillis, FAILING_MAX.toMillis());
+        boolean hasFailed = !isBusy && !note.error().isEmpty() && !isActive;
         return at >= 0 && !hasFailed ? current : replicas.get((at + 1) % replicas.size());
     }
 

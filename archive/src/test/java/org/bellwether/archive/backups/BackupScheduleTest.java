@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,16 @@ class BackupScheduleTest {
         var refused = assertThrows(IllegalArgumentException.class,
                 () -> BackupSchedule.of(Map.of("to", to)));
         assertFalse(refused.toString().contains("hunter2"), refused::toString);
+    }
+
+    @Test
+    void dateThatGoesBackDelaysNoBackup() {
+        var schedule = BackupSchedule.of(Map.of("to", "/backups"));
+        long last = Instant.parse("2026-03-02T00:00:00Z").toEpochMilli();
+        assertFalse(schedule.isDue(last, last - 1, Duration.ZERO));
+        assertTrue(schedule.isDue(last, last - 3_600_000, Duration.ZERO));
+        assertFalse(schedule.isDue(last, last + 1, Duration.ofHours(24)));
+        assertTrue(schedule.isDue(last, last + 1, Duration.ofHours(25)));
     }
 
     @Test

@@ -29,11 +29,23 @@ class UploaderChoiceTest {
 
     /// Node 1 leads, and node 2 uploads.
     private static String choose(NodeId... corrupt) {
+        return choose("", corrupt);
+    }
+
+    private static String choose(String lines, NodeId... corrupt) {
         var note = Objects.requireNonNull(BackupNote.of(
-                Settings.DEFAULT.withNote(BackupNote.NAME, "to /backups\nuploader " + id(2))));
+                Settings.DEFAULT.withNote(BackupNote.NAME,
+                        "to /backups\nuploader " + id(2) + lines)));
         var cluster = new ClusterView(new ClusterId(new UUID(1, 2)), 1, id(1), 3, false,
                 List.of(peer(1), peer(2), peer(3)), Duration.ZERO, List.of());
         return UploaderChoice.of(note, cluster, Set.of(corrupt)::contains, 0);
+    }
+
+    @Test
+    void failingUploaderIsReplaced_evenIfItWasChosenInTheFuture() {
+        assertEquals(id(2).toString(), choose("\nlog_error full\nchosen 1"));
+        assertEquals(id(3).toString(),
+                choose("\nlog_error full\nchosen 9000000\nlog_progress 9000000"));
     }
 
     @Test

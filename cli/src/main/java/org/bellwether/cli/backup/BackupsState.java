@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.archive.backups.BackupHealth;
+import org.bellwether.archive.backups.format.Dates;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
@@ -118,9 +119,11 @@ record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
     /// Returns the time up to which writes are known to be uploaded, for a message.
     String uploadedUntil() {
         long full = NodeJson.number(fields, "last_backup");
-        return full <= 0
-                ? "the cluster began"
-                : Instant.ofEpochMilli(Math.max(full, NodeJson.number(fields, "log_until")))
-                        .toString();
+        if (full <= 0) return "the cluster began";
+        long log = NodeJson.number(fields, "log_until");
+        long later = Math.max(full, log);
+        // A date from the future would claim that no write is missing.
+        boolean isWrong = log > 0 && Dates.goesBack(later, System.currentTimeMillis());
+        return Instant.ofEpochMilli(isWrong ? Math.min(full, log) : later).toString();
     }
 }
