@@ -36,7 +36,7 @@ record OptionGroup(String heading, List<OptionSpec> options) {
                 topic(serve, "Node", "config dir name drain"),
                 topic(serve, "Creating or joining a cluster", "new drop-in join token-file voters"),
                 topic(serve, "Unattended start",
-                        "nodes bootstrap cluster-file restore-from restore-at restore-cluster restore-key-file"),
+                        "nodes bootstrap cluster-file restore-from restore-at restore-at-entry restore-cluster restore-key-file"),
                 topic(serve, "Network", "listen peer advertise-peer"),
                 topic(serve, "Memory and storage", "memory-limit storage scrub-every"),
                 topic(serve, "TLS and authentication",

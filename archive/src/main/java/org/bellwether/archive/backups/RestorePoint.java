@@ -3,7 +3,6 @@ package org.bellwether.archive.backups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
@@ -11,7 +10,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Versioned;
 import org.bellwether.archive.backups.format.ArchiveKey;
-import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.LogPart;
@@ -31,7 +29,7 @@ public final class RestorePoint implements AutoCloseable {
 
     private final ObjectStore store;
     private final ClusterArchive archive;
-    private final long atMillis;
+    private final Wish wish;
     private final RestorePlanner planner;
     private RestorePlanner.Plan plan;
     /// The object that is being read, or at which the last attempt has failed.
@@ -40,29 +38,32 @@ public final class RestorePoint implements AutoCloseable {
     /// The moment that an operator asks for.
     ///
     /// @param cluster null if the location has only one
-    /// @param at      null for the newest state
+    /// @param at      null for an entry, or for the newest state
+    /// @param entry   the index of the last entry to restore; null for a time, or for the newest state
     public record Wish(ArchiveLocation from, @Nullable ClusterId cluster, @Nullable Instant at,
-            @Nullable Path keyFile) {}
+            @Nullable Long entry, @Nullable Path keyFile) {}
 
-    private RestorePoint(ObjectStore store, Wish wish) throws IOException {
+    private RestorePoint(ObjectStore store, Wish wish, ToLongFunction<Entry> millisOf)
+            throws IOException {
         this.store = store;
         this.archive = new ClusterArchive(store, clusterOf(store, wish),
                 wish.keyFile() == null ? null : ArchiveKey.read(wish.keyFile()));
-        this.atMillis = wish.at() == null ? ArchiveListing.NEWEST : wish.at().toEpochMilli();
-        this.planner = new RestorePlanner(archive, atMillis);
+        this.wish = wish;
+        this.planner = new RestorePlanner(archive, wish, millisOf);
         this.plan = planner.plan();
     }
 
     /// Finds the moment, and tries the key.
     ///
+    /// @param millisOf returns the date of an entry, or 0
     /// @throws IOException with a message for the operator
-    public static RestorePoint find(Wish wish) throws IOException {
+    public static RestorePoint find(Wish wish, ToLongFunction<Entry> millisOf) throws IOException {
         var store = wish.from().open(failure -> {
             log.warn("{}; retrying", failure.getMessage());
             return true;
         });
         try {
-            return new RestorePoint(store, wish);
+            return new RestorePoint(store, wish, millisOf);
         } catch (IOException | RuntimeException failed) {
             store.close();
             throw failed;
@@ -78,9 +79,12 @@ public final class RestorePoint implements AutoCloseable {
                 : "it has backups of the clusters " + clusters + "; choose one with --cluster");
     }
 
-    /// Returns the moment; for the newest state, the time up to which that is known to be complete.
-    public Instant time() {
-        return Instant.ofEpochMilli(Math.min(atMillis, plan.chain().untilMillis()));
+    /// Names the moment; the newest state by the time up to which it is known to be complete.
+    public String description() {
+        if (wish.entry() != null) return "the state after entry " + wish.entry();
+        return "the state of " + (wish.at() == null
+                ? Instant.ofEpochMilli(plan.chain().untilMillis())
+                : wish.at());
     }
 
     /// Returns the head of the backup with which the restore begins.
@@ -99,27 +103,17 @@ public final class RestorePoint implements AutoCloseable {
         planner.markIntact(base);
     }
 
-    /// Passes on the entries between that backup and the moment. One without a time, such as a change of
-    /// the users, is passed on only if it is known to lie before the moment.
-    ///
-    /// @param millisOf returns the time of an entry, or 0
-    public void readEntries(ToLongFunction<Entry> millisOf, LogPart.EntrySink sink)
-            throws IOException {
+    /// Passes on the entries between that backup and the moment.
+    public void readEntries(LogPart.EntrySink sink) throws IOException {
         long[] next = {plan.chain().base().index() + 1};
-        var undated = new ArrayList<Entry>();
         for (var part : plan.chain().log()) {
             reading = part;
             archive.read(part, entry -> {
-                if (entry.index() != next[0]) return;
-                long millis = millisOf.applyAsLong(entry);
-                if (millis > atMillis) return;
+                if (entry.index() != next[0] || entry.index() > planner.lastIndex()) return;
                 next[0]++;
-                undated.add(entry);
-                if (millis != 0) passOn(undated, sink);
+                sink.accept(entry);
             });
             planner.markIntact(part);
-            if (next[0] <= part.last()) return;
-            if (part.untilMillis() <= atMillis) passOn(undated, sink);
         }
     }
 
@@ -139,12 +133,6 @@ public final class RestorePoint implements AutoCloseable {
     /// Returns what is wrong with each object that was avoided.
     public List<String> defects() {
         return planner.defects();
-    }
-
-    private static void passOn(List<Entry> entries, LogPart.EntrySink sink) throws IOException {
-        for (var entry : entries)
-            sink.accept(entry);
-        entries.clear();
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.bellwether.archive.backups;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import org.bellwether.archive.backups.format.ArchiveListing;
@@ -24,28 +25,24 @@ public record RetentionRule(Duration keep, int daily, int weekly) {
     /// @param base the backup that replaces them; null if there is none
     record Surplus(@Nullable FullBackup base, List<FullBackup> backups, List<LogPart> parts) {}
 
-    /// A clock that jumps ahead must not cost the history. So the time since the backup before the newest
-    /// counts as two intervals at most.
+    /// A wrong date deletes nothing early, because the rule goes by [BackupAges].
     ///
     /// @param every the time between full backups
-    Surplus surplusOf(ArchiveListing listing, long clockMillis, Duration every) {
+    Surplus surplusOf(ArchiveListing listing, long nowMillis, Duration every) {
         var checked = listing.checked();
         if (checked.isEmpty()) return new Surplus(null, List.of(), List.of());
-        long nowMillis = Math.min(clockMillis,
-                checked.get(Math.max(0, checked.size() - 2)).millis() + 2 * every.toMillis());
+        var dates = checked.stream().map(FullBackup::millis).toList();
+        var ages = BackupAges.of(dates, nowMillis, every.toMillis());
         int base = 0;
-        while (base + 1 < checked.size()
-                && checked.get(base + 1).millis() <= nowMillis - keep.toMillis())
+        while (base + 1 < checked.size() && ages[base + 1] >= keep.toMillis())
             base++;
+        var kept = firstOfLast(daily, dates.stream().map(RetentionRule::dayOf).toList(),
+                dayOf(nowMillis), Math.ceilDiv(every.toMillis(), DAY_MILLIS));
+        kept.or(firstOfLast(weekly, dates.stream().map(RetentionRule::weekOf).toList(),
+                weekOf(nowMillis), Math.ceilDiv(every.toMillis(), 7 * DAY_MILLIS)));
         var backups = new ArrayList<FullBackup>();
-        var days = new HashSet<Long>();
-        var weeks = new HashSet<Long>();
-        long today = nowMillis / DAY_MILLIS;
-        for (var backup : checked.subList(0, base)) {
-            long day = backup.millis() / DAY_MILLIS;
-            boolean isDaily = days.add(day) && today - day < daily;
-            boolean isWeekly = weeks.add(weekOf(day)) && weekOf(today) - weekOf(day) < weekly;
-            if (!isDaily && !isWeekly) backups.add(backup);
+        for (int i = 0; i < base; i++) {
+            if (!kept.get(i)) backups.add(checked.get(i));
         }
         long newestIndex = checked.getLast().index();
         listing.unchecked().stream().filter(backup -> backup.index() <= newestIndex)
@@ -55,7 +52,21 @@ public record RetentionRule(Duration keep, int daily, int weekly) {
                 listing.parts().stream().filter(part -> part.last() <= baseIndex).toList());
     }
 
-    private static long weekOf(long day) {
-        return (day + DAYS_AFTER_MONDAY) / 7;
+    /// Returns the positions of the first backup in each of the last `count` days or weeks.
+    private static BitSet firstOfLast(int count, List<Long> periods, long now, long interval) {
+        var ages = BackupAges.of(periods, now, interval);
+        var seen = new HashSet<Long>();
+        var first = new BitSet();
+        for (int i = 0; i < ages.length; i++)
+            first.set(i, seen.add(periods.get(i)) && ages[i] < count);
+        return first;
+    }
+
+    private static long dayOf(long millis) {
+        return millis / DAY_MILLIS;
+    }
+
+    private static long weekOf(long millis) {
+        return (dayOf(millis) + DAYS_AFTER_MONDAY) / 7;
     }
 }

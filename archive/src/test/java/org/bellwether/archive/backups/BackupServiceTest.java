@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.checks.CheckFailure;
@@ -189,6 +190,32 @@ class BackupServiceTest {
     }
 
     @Test
+    void scheduleFromTheFutureHidesNoWrongKey_andDatesNoLaterUpload() throws IOException {
+        moveClock(Duration.ofDays(3650));
+        scheduleAndSync();
+        service.close();
+        moveClock(Duration.ofDays(-3650));
+        put("last");
+        runFinalUpload(OptionalLong.empty());
+        assertRestored("first", "last");
+        try (var objects = new ArchiveLocation.Folder(location).open()) {
+            var end = new ClusterArchive(objects, onLoop(() -> store.cluster().id()), null).list()
+                    .end();
+            assertTrue(end.millis() <= onLoop(store::clusterMillis), end::toString);
+        }
+        reportWrongKey(onLoop(store::clusterMillis), "of this schedule");
+        awaitHealth(BackupHealth.FAILING);
+    }
+
+    private void moveClock(Duration by) {
+        cluster.moveWallClock(by);
+        Await.eagerly("the new date", () -> {
+            put("tick");
+            return Math.abs(onLoop(store::clusterMillis) - cluster.wallMillis()) < 60_000;
+        });
+    }
+
+    @Test
     void reportOfAWrongKeyExpires_unlessItIsRenewed() {
         long now = onLoop(store::clusterMillis);
         var reason = "many\nlines ".repeat(10_000);
@@ -263,9 +290,10 @@ class BackupServiceTest {
     private Set<String> missingOf(String... keys) throws IOException {
         var missing = new TreeSet<>(List.of(keys));
         try (var point = RestorePoint.find(
-                new RestorePoint.Wish(new ArchiveLocation.Folder(location), null, null, null))) {
+                new RestorePoint.Wish(new ArchiveLocation.Folder(location), null, null, null, null),
+                _ -> 0)) {
             point.readRows((key, _) -> missing.remove(key.toUtf8()));
-            point.readEntries(_ -> 0, entry -> missing.removeAll(keysPutBy(entry)));
+            point.readEntries(entry -> missing.removeAll(keysPutBy(entry)));
         }
         return missing;
     }

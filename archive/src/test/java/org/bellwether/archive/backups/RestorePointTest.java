@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
@@ -46,6 +48,8 @@ class RestorePointTest {
 
     /// The index of an entry without a time, such as a change of the users.
     private long undated;
+    /// The entries whose dates are wrong.
+    private final Map<Long, Long> wrongDates = new HashMap<>();
 
     enum Loss {
         DELETED, EMPTIED, TRUNCATED
@@ -126,6 +130,46 @@ class RestorePointTest {
         assertRefused(null, "no earlier point in time can be restored");
     }
 
+    @Test
+    void ambiguousMomentIsRefusedWithChoicesThatWork() throws IOException {
+        wrongDates.put(7L, 7_200_000L);
+        var at = Instant.ofEpochMilli(9_500);
+        assertRefused(at, "--at-entry 6 ends at 1970-01-01T00:00:06Z, and the next date is"
+                + " 1970-01-01T02:00:00Z\n  --at-entry 9 ends at 1970-01-01T00:00:09Z");
+        assertEquals("5 6", restore(null, 6L));
+        assertEquals("5 6 7 8 9", restore(null, 9L));
+        assertEquals("5 6 7 8 9 10", restore(null));
+    }
+
+    @Test
+    void adviceNamesAnEntryIfItsTimeIsAmbiguous() throws IOException {
+        wrongDates.put(7L, 7_200_000L);
+        lose(LOG.getLast(), Loss.DELETED);
+        assertRefused(null, "repeat the command with --at-entry 8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 0, 11})
+    void entryOutsideOfTheArchiveIsRefused(long index) {
+        var message = String.valueOf(assertThrows(IOException.class, () -> restore(null, index)));
+        assertTrue(message.contains("cover entry " + index + "; they cover 1 to 10"), message);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void momentInALostPartIsRefused_andEarlierOnesAreNot(Loss loss) throws IOException {
+        lose(part(7, 8), loss);
+        assertRefused(Instant.ofEpochMilli(7_500), "--at 1970-01-01T00:00:06Z");
+        assertRefused(Instant.ofEpochMilli(9_500), "--at 1970-01-01T00:00:06Z");
+        assertEquals("5 6", restore(Instant.ofEpochSecond(6)));
+    }
+
+    @Test
+    void backupDatesItsLastEntry() throws IOException {
+        undated = NEWER.index();
+        assertEquals("5", restore(Instant.ofEpochMilli(NEWER.millis())));
+    }
+
     private void lose(ArchiveObject object, Loss loss) throws IOException {
         var file = dir.resolve(CLUSTER.toString(), object.name());
         var bytes = Files.readAllBytes(file);
@@ -143,14 +187,24 @@ class RestorePointTest {
 
     /// Returns the index of the backup that was read, and those of the entries after it.
     private String restore(@Nullable Instant at) throws IOException {
-        try (var point = RestorePoint
-                .find(new RestorePoint.Wish(new ArchiveLocation.Folder(dir), null, at, null))) {
+        return restore(at, null);
+    }
+
+    private long dateOf(Entry entry) {
+        return entry.index() == undated
+                ? 0
+                : wrongDates.getOrDefault(entry.index(), 1_000 * entry.index());
+    }
+
+    private String restore(@Nullable Instant at, @Nullable Long last) throws IOException {
+        try (var point = RestorePoint.find(
+                new RestorePoint.Wish(new ArchiveLocation.Folder(dir), null, at, last, null),
+                this::dateOf)) {
             while (true) {
                 var indexes = new StringBuilder().append(point.head().metadata().appliedIndex());
                 try {
                     point.readRows((_, _) -> {});
-                    point.readEntries(entry -> entry.index() == undated ? 0 : 1_000 * entry.index(),
-                            entry -> indexes.append(' ').append(entry.index()));
+                    point.readEntries(entry -> indexes.append(' ').append(entry.index()));
                     return indexes.toString();
                 } catch (DamagedObjectException corrupt) {
                     assertTrue(point.avoidUnreadable());

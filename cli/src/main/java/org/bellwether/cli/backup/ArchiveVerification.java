@@ -72,9 +72,16 @@ final class ArchiveVerification {
     /// Prints the restorable time ranges and the gaps.
     void printRanges() {
         var byKey = IntStream.range(0, readers.size()).mapToObj(this::readableBy).toList();
+        boolean hasStepBack = listing.forRestore(Set.of()).hasStepBack();
         byKey.stream().flatMap(readable -> readable.spans().stream())
-                .sorted(Comparator.comparingLong(ArchiveListing.Span::fromMillis))
-                .forEach(span -> System.out.println("can be restored: " + span));
+                .sorted(Comparator.comparingLong(ArchiveListing.Span::firstIndex))
+                .forEach(span -> System.out.println("can be restored: " + span + (hasStepBack
+                        ? " (entries " + span.firstIndex() + " to " + span.lastIndex() + ")"
+                        : "")));
+        if (hasStepBack) {
+            System.out.println("warning: the cluster's date has gone back, so a restore may need"
+                    + " --at-entry instead of --at");
+        }
         ArchiveListing.gapsOf(byKey).forEach(gap -> System.out.println("gap: " + gap));
     }
 
@@ -97,14 +104,14 @@ final class ArchiveVerification {
 
     /// Whether the newest state needs an object that is missing or corrupt.
     boolean isNewestLost() {
-        return listing.forRestore(corrupt).chainFor(ArchiveListing.NEWEST) == null;
+        return listing.forRestore(corrupt).chainTo(ArchiveListing.NEWEST) == null;
     }
 
     /// Whether one of the given keys restores the newest state. Unencrypted objects count only if
     /// no key is given, because a restore with a key refuses them.
     boolean restoresNewest() {
         for (int reader = 0; reader < Math.max(1, keys); reader++) {
-            if (readableBy(reader).chainFor(ArchiveListing.NEWEST) != null) return true;
+            if (readableBy(reader).chainTo(ArchiveListing.NEWEST) != null) return true;
         }
         return false;
     }

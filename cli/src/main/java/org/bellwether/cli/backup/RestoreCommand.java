@@ -87,7 +87,7 @@ public final class RestoreCommand implements Runnable {
 
     private void restoreMoment() {
         try (var point = archive.find()) {
-            System.out.println("restoring the state of " + point.time());
+            System.out.println("restoring " + point.description());
             restore(new RestoreSource.OfArchive(point), point.head().metadata().keys());
             ArchiveOptions.warnAboutDefects(point);
         } catch (IOException unusable) {
@@ -124,6 +124,7 @@ public final class RestoreCommand implements Runnable {
                     new NewCluster(name, voters, withoutUsers, archive.holdsExpiry()),
                     progress::at);
             progress.done();
+            System.out.println(restored.describeLastEntry());
             System.out.println("%s holds a new cluster of one node: revision %d, %d keys"
                     .formatted(dir, restored.revision(), restored.keys()));
             if (restored.founding().security().version() > 0)

@@ -125,7 +125,7 @@ public final class DevCommand implements Runnable {
     /// cluster only when the restore is complete.
     private void restore(DevFolder folder, DevLayout layout, RestorePoint point)
             throws StartException {
-        System.out.println("restoring the state of " + point.time());
+        System.out.println("restoring " + point.description());
         var progress = new ProgressBar("restore", point.head().metadata().keys(), "rows");
         var config = new ServerConfig(folder.prepareRestore(), layout.http(1), layout.peer(1),
                 false)
@@ -134,6 +134,7 @@ public final class DevCommand implements Runnable {
                 new NewCluster(DevLayout.name(1), NODES, true, archive.holdsExpiry()),
                 progress::at);
         progress.done();
+        System.out.println(restored.describeLastEntry());
         ArchiveOptions.warnAboutDefects(point);
         folder.replaceWithRestored();
         folder.createLayout(layout, restored.founding().cluster());

@@ -19,6 +19,7 @@ import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.archive.backups.store.ObjectStoreException;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.offline.BackupRestore;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -37,6 +38,10 @@ public final class ArchiveOptions {
             description = "With --from: the point in time, such as 2026-03-01T14:05:59Z, \"2026-03-01 15:05:59\" in the local time zone, or \"10m ago\" (default: the latest).")
     private @Nullable String at;
 
+    @Option(names = "--at-entry", paramLabel = "INDEX",
+            description = "With --from, instead of --at: the last log entry to restore. A restore lists the choices if a wrong clock has made its time ambiguous.")
+    private @Nullable Long atEntry;
+
     @Option(names = "--cluster", paramLabel = "ID",
             description = "With --from: the cluster ID, if the location has backups of several clusters.")
     private @Nullable UUID cluster;
@@ -53,8 +58,10 @@ public final class ArchiveOptions {
     ///
     /// @throws Failure if other options lack it
     public boolean isGiven() {
-        if (from == null && (at != null || cluster != null || keyFile != null))
-            throw new Failure(Exit.USAGE, "--at, --cluster and --key-file need --from");
+        if (from == null && (at != null || atEntry != null || cluster != null || keyFile != null))
+            throw new Failure(Exit.USAGE, "--at, --at-entry, --cluster and --key-file need --from");
+        if (at != null && atEntry != null)
+            throw new Failure(Exit.USAGE, "pass either --at or --at-entry");
         return from != null;
     }
 
@@ -66,9 +73,9 @@ public final class ArchiveOptions {
     public RestorePoint find() {
         var location = locationOf(Objects.requireNonNull(from));
         try {
-            return RestorePoint.find(new RestorePoint.Wish(location,
+            return BackupRestore.find(new RestorePoint.Wish(location,
                     cluster == null ? null : new ClusterId(cluster), at == null ? null : timeOf(at),
-                    keyFile));
+                    atEntry, keyFile));
         } catch (IOException failed) {
             throw new Failure(exitCodeOf(failed),
                     "cannot restore from " + location + ": " + failed.getMessage());

@@ -35,6 +35,10 @@ final class BootstrapOptions {
             description = "With --restore-from: the point in time, such as 2026-03-01T14:05:59Z (default: the latest).")
     private @Nullable String restoreAt;
 
+    @Option(names = "--restore-at-entry", paramLabel = "INDEX",
+            description = "With --restore-from, instead of --restore-at: the last log entry to restore.")
+    private @Nullable Long restoreAtEntry;
+
     @Option(names = "--restore-cluster", paramLabel = "ID",
             description = "With --restore-from: the cluster to restore, if there are backups of several.")
     private @Nullable UUID restoreCluster;
@@ -76,10 +80,14 @@ final class BootstrapOptions {
         if (restoreFrom != null && !isEnabled)
             throw new Failure(Exit.USAGE, "--restore-from needs --bootstrap");
         if (restoreFrom == null
-                && (restoreAt != null || restoreCluster != null || restoreKeyFile != null)) {
+                && (restoreAt != null || restoreAtEntry != null || restoreCluster != null
+                        || restoreKeyFile != null)) {
             throw new Failure(Exit.USAGE,
-                    "--restore-at, --restore-cluster and --restore-key-file need --restore-from");
+                    "--restore-at, --restore-at-entry, --restore-cluster and --restore-key-file"
+                            + " need --restore-from");
         }
+        if (restoreAt != null && restoreAtEntry != null)
+            throw new Failure(Exit.USAGE, "pass either --restore-at or --restore-at-entry");
     }
 
     /// Returns null if there is nothing to restore.
@@ -88,7 +96,7 @@ final class BootstrapOptions {
         return new RestorePoint.Wish(ArchiveOptions.locationOf(restoreFrom),
                 restoreCluster == null ? null : new ClusterId(restoreCluster),
                 restoreAt == null ? null : ArchiveOptions.timeOf("--restore-at", restoreAt),
-                restoreKeyFile);
+                restoreAtEntry, restoreKeyFile);
     }
 
     /// Returns what the cluster file says now, for the creation of a cluster.

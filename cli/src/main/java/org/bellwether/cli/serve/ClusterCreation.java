@@ -131,17 +131,18 @@ final class ClusterCreation {
     private void restore(RestorePoint.Wish wish) throws StartException {
         var file = fileOf(wish);
         if (file != null) {
-            if (wish.at() != null || wish.cluster() != null) {
+            if (wish.at() != null || wish.entry() != null || wish.cluster() != null) {
                 throw new Failure(Exit.USAGE,
-                        file + " is a single backup: omit --restore-at and --restore-cluster");
+                        file + " is a single backup: omit --restore-at, --restore-at-entry and"
+                                + " --restore-cluster");
             }
             restore(new RestoreSource.OfFile(file));
             return;
         }
         var schedule = declared.backups();
         var key = wish.keyFile() == null && schedule != null ? schedule.keyFile() : wish.keyFile();
-        try (var point = RestorePoint
-                .find(new RestorePoint.Wish(wish.from(), wish.cluster(), wish.at(), key))) {
+        try (var point = BackupRestore.find(
+                new RestorePoint.Wish(wish.from(), wish.cluster(), wish.at(), wish.entry(), key))) {
             restore(new RestoreSource.OfArchive(point));
             ArchiveOptions.warnAboutDefects(point);
         } catch (IOException failed) {
@@ -154,7 +155,8 @@ final class ClusterCreation {
 
     /// Adapts advice that names the options of `bell restore`.
     private Failure restoreFailure(String reason) {
-        var advice = reason.replaceAll("--(at|cluster|key-file)(?![\\w-])", "--restore-$1");
+        var advice = reason.replaceAll("--(at|at-entry|cluster|key-file)(?![\\w-])",
+                "--restore-$1");
         var schedule = declared.backups();
         if (schedule != null && schedule.keyFile() != null) {
             advice = advice.replace(RestorePoint.NO_KEY_ADVICE, RestorePoint.NO_KEY_ADVICE
@@ -170,6 +172,7 @@ final class ClusterCreation {
                 new BackupRestore.NewCluster(name, voters, false, false, this::security), _ -> {});
         log.info("restored {} keys at revision {} as cluster {}", restored.keys(),
                 restored.revision(), restored.founding().cluster());
+        log.info("{}", restored.describeLastEntry());
         if (restored.isHeld()) log.warn("{}", restored.adviceOnHold());
     }
 

@@ -3,13 +3,17 @@ package org.bellwether.server.offline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.BackupNote;
+import org.bellwether.archive.backups.RestorePoint;
+import org.bellwether.archive.backups.format.ArchiveEnd;
 import org.bellwether.disk.Folders;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.legacy.LegacyRules;
@@ -29,6 +33,7 @@ import org.bellwether.server.folder.DataFolder;
 import org.bellwether.server.folder.NewLogFolder;
 import org.bellwether.server.folder.Renames;
 import org.bellwether.server.folder.Tables;
+import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
 import org.bellwether.transport.SnapshotHead;
@@ -69,7 +74,16 @@ public final class BackupRestore {
     /// @param founding the membership of the new cluster
     /// @param revision of the data in the old cluster
     /// @param hold     its [note of an import][Settings#IMPORT]
-    public record Restored(Membership founding, long revision, long keys, String hold) {
+    /// @param lastEntry the last restored entry of the old cluster, and its date
+    public record Restored(Membership founding, long revision, long keys, String hold,
+            ArchiveEnd lastEntry) {
+        /// Tells the operator where the restore has ended, which a wrong clock can move.
+        public String describeLastEntry() {
+            return "the last restored entry is " + lastEntry.index() + (lastEntry.millis() == 0
+                    ? ""
+                    : ", dated " + Instant.ofEpochMilli(lastEntry.millis()));
+        }
+
         /// Whether the cluster refuses writes, as during an import.
         public boolean isHeld() {
             return !hold.isEmpty();
@@ -82,6 +96,20 @@ public final class BackupRestore {
                     : "the backup was taken during an import, so imported keys may be missing\n")
                     + "no key expires, and writes are refused, until: bell import cancel";
         }
+    }
+
+    /// Finds a moment of the scheduled backups. The caller closes it.
+    ///
+    /// @throws IOException with a message for the operator
+    public static RestorePoint find(RestorePoint.Wish wish) throws IOException {
+        // Reading the date of an entry needs the commands of a state machine, and none of its data.
+        try (var empty = new MemoryStorage()) {
+            return RestorePoint.find(wish, replayOn(empty)::millisOf);
+        }
+    }
+
+    private static EntryReplay replayOn(Storage storage) {
+        return new EntryReplay(storage, new Machine(storage, RedisCommands.ALL, LegacyRules.ALL));
     }
 
     /// Like [#restore(RestoreSource, ServerConfig, NewCluster, LongConsumer)], from a file.
@@ -133,7 +161,9 @@ public final class BackupRestore {
             try (var tables = Tables.open(dir, config.storage())) {
                 installRows(source, tables.storage(), progress);
                 var last = replay(source, tables.storage(), as);
-                restored = adopt(founding(last == null ? old : last, config, as), tables.storage());
+                restored = adopt(
+                        founding(Objects.requireNonNullElse(last.membership(), old), config, as),
+                        tables.storage(), last.entry());
                 base = FoundedTables.logBase(tables.storage());
             }
             var founding = restored.founding();
@@ -247,42 +277,47 @@ public final class BackupRestore {
         }
     }
 
+    /// Where a replay has ended.
+    ///
+    /// @param membership the last among the entries, which has the users of that moment; null if there is none
+    private record Replayed(ArchiveEnd entry, @Nullable Membership membership) {}
+
     /// Applies the entries after the backup, and sets the notes of the new cluster. It gets no schedule,
     /// so that a trial does not upload beside the original.
-    ///
-    /// @return the last membership among the entries, which has the users of that moment; null if there is none
-    private static @Nullable Membership replay(RestoreSource source, Storage storage, NewCluster as)
+    private static Replayed replay(RestoreSource source, Storage storage, NewCluster as)
             throws IOException {
-        var replay = new EntryReplay(storage,
-                new Machine(storage, RedisCommands.ALL, LegacyRules.ALL));
+        var replay = replayOn(storage);
         var memberships = new ArrayDeque<Membership>();
         try {
-            source.readEntries(replay::millisOf, entry -> {
+            source.readEntries(entry -> {
                 replay.apply(entry);
                 if (entry.kind() != Entry.Kind.MEMBERSHIP) return;
                 memberships.clear();
                 memberships.add(Membership.decode(entry.payload()));
             });
+            var last = new ArchiveEnd(storage.appliedIndex(),
+                    storage.metadata().stamp().clockMillis());
             FoundedTables.raiseRules(storage);
             replay.configure(
                     settings -> settings.withNote(BackupNote.NAME, "").withNote(Settings.IMPORT,
                             as.holdsExpiry() && !settings.isImporting()
                                     ? HELD
                                     : settings.note(Settings.IMPORT)));
+            return new Replayed(last, memberships.peek());
         } catch (IllegalStateException | IllegalArgumentException unfit) {
             throw new IOException(
                     "entry " + (storage.appliedIndex() + 1) + " cannot be applied: "
                             + unfit.getMessage(),
                     unfit);
         }
-        return memberships.peek();
     }
 
-    private static Restored adopt(Membership founding, Storage storage) throws IOException {
+    private static Restored adopt(Membership founding, Storage storage, ArchiveEnd lastEntry)
+            throws IOException {
         FoundedTables.adopt(founding, storage);
         var mark = storage.metadata();
         var catalog = Catalog.read(mark.version(), storage::get);
         return new Restored(founding, FoundedTables.keptRevision(storage).number(),
-                catalog.allKeys(mark.keys()), catalog.settings().note(Settings.IMPORT));
+                catalog.allKeys(mark.keys()), catalog.settings().note(Settings.IMPORT), lastEntry);
     }
 }

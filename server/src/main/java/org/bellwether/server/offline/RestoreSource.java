@@ -3,12 +3,10 @@ package org.bellwether.server.offline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
-import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.archive.backups.format.LogPart;
-import org.bellwether.raft.Entry;
 import org.bellwether.server.folder.BackupFile;
 import org.bellwether.storage.TableFormat;
 
@@ -21,8 +19,7 @@ public interface RestoreSource {
     void readRows(BiConsumer<Bytes, Versioned> rows) throws IOException;
 
     /// See [RestorePoint#readEntries]. A file has none.
-    default void readEntries(ToLongFunction<Entry> millisOf, LogPart.EntrySink sink)
-            throws IOException {}
+    default void readEntries(LogPart.EntrySink sink) throws IOException {}
 
     /// See [RestorePoint#avoidUnreadable].
     default boolean avoidUnreadable() throws IOException {
@@ -60,9 +57,8 @@ public interface RestoreSource {
         }
 
         @Override
-        public void readEntries(ToLongFunction<Entry> millisOf, LogPart.EntrySink sink)
-                throws IOException {
-            point.readEntries(millisOf, sink);
+        public void readEntries(LogPart.EntrySink sink) throws IOException {
+            point.readEntries(sink);
         }
 
         @Override
@@ -72,7 +68,7 @@ public interface RestoreSource {
 
         @Override
         public String toString() {
-            return "the state of " + point.time();
+            return point.description();
         }
     }
 }

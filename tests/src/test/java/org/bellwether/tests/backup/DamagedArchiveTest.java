@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
@@ -113,6 +114,19 @@ class DamagedArchiveTest extends SingleNodeFixture {
                 Files.write(object, whole);
             }
         }
+    }
+
+    @Test
+    void restoreNamesItsLastEntry_whichCanBeChosenAgain() throws Exception {
+        createArchive("");
+        var said = restore(Exit.OK, "--at " + Instant.ofEpochMilli(keysAt.lastKey()));
+        var last = Pattern.compile("the last restored entry is (\\d+), dated (\\S+)").matcher(said);
+        assertTrue(last.find(), said);
+        assertTrue(Instant.parse(last.group(2)).toEpochMilli() <= keysAt.lastKey(), said);
+        var again = restore(Exit.OK, "--at-entry " + last.group(1));
+        assertSays(last.group(), again);
+        assertSays(", " + (KEYS - 1) + " keys", again);
+        assertSays("either --at or", restore(Exit.USAGE, "--at-entry 1 --at 2026-03-01T14:05:59Z"));
     }
 
     @Test

@@ -60,7 +60,13 @@ public final class Restores {
 
     void awaitArchived(Instant moment) {
         Await.until(() -> moment + " in " + listing().spans(),
-                () -> listing().chainFor(moment.toEpochMilli()) != null);
+                () -> covers(moment));
+    }
+
+    public boolean covers(Instant moment) {
+        long millis = moment.toEpochMilli();
+        return listing().spans().stream()
+                .anyMatch(span -> span.fromMillis() <= millis && millis <= span.untilMillis());
     }
 
     /// Restores into both kinds of storage in turn, and gives a client of the new node to the check.

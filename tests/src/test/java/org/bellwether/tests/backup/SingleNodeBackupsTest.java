@@ -97,7 +97,7 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
             client.incr("count");
             restores.awaitArchived(after);
             assertEquals(leavesGap, bell(Exit.OK, "backups").contains("last gap"));
-            assertEquals(leavesGap, restores.listing().chainFor(during.toEpochMilli()) == null);
+            assertEquals(leavesGap, !restores.covers(during));
             restores.check(restored -> assertEquals("1", restored.get("count")), "--at",
                     after.toString());
         }

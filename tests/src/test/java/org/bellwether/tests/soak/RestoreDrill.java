@@ -68,7 +68,7 @@ final class RestoreDrill implements SoakApplication {
         var dir = Files.createTempDirectory(cluster.dir, "drill");
         var restores = new Restores(dir, archive.toString(), "--without-users");
         run.retry(() -> {
-            if (restores.listing().chainFor(moment.toEpochMilli()) == null)
+            if (!restores.covers(moment))
                 throw new OutageException("the archive lacks " + moment);
         });
         restores.check(restored -> {

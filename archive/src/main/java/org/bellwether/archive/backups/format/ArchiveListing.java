@@ -6,12 +6,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The objects of one cluster, and the moments that they can restore. Their names tell all that.
+/// The objects of one cluster, and the entries that they can restore. Their names tell all that.
+/// Indexes decide everything here, because [dates can go back][Dates].
 public final class ArchiveListing {
-    /// The moment that stands for the newest state.
+    /// The index that stands for the newest state.
     public static final long NEWEST = Long.MAX_VALUE;
 
     private final List<FullBackup> checked;
@@ -19,8 +21,17 @@ public final class ArchiveListing {
     private final List<LogPart> parts;
     private final ArchiveEnd end;
 
-    /// A period, in milliseconds since 1970.
-    public record Span(long fromMillis, long untilMillis) {
+    /// A period, in milliseconds since 1970, and the entries at its ends.
+    public record Span(long firstIndex, long fromMillis, long lastIndex, long untilMillis) {
+        private static Span at(ArchiveEnd end) {
+            return new Span(end.index(), end.millis(), end.index(), end.millis());
+        }
+
+        private Span extendedTo(ArchiveEnd end) {
+            return new Span(firstIndex, fromMillis, Math.max(lastIndex, end.index()),
+                    Math.max(untilMillis, end.millis()));
+        }
+
         @Override
         public String toString() {
             return Instant.ofEpochMilli(fromMillis)
@@ -35,7 +46,7 @@ public final class ArchiveListing {
         }
 
         public long untilMillis() {
-            return log.stream().mapToLong(LogPart::untilMillis).reduce(base.millis(), Math::max);
+            return log.stream().mapToLong(LogPart::untilMillis).reduce(base.millis(), Dates::after);
         }
 
         /// Returns the objects in the order in which a restore reads them.
@@ -100,17 +111,15 @@ public final class ArchiveListing {
         return checked.isEmpty() ? null : checked.getLast();
     }
 
-    /// Returns a backup with as much of the log as a moment needs, or as there is.
-    public Chain chainOf(FullBackup base, long atMillis) {
+    /// Returns a backup with as much of the log as an entry needs, or as there is.
+    private Chain chainOf(FullBackup base, long index) {
         var log = new ArrayList<LogPart>();
         long reached = base.index();
-        long until = base.millis();
         for (var part : parts) {
-            if (part.first() > reached + 1 || until >= atMillis) break;
+            if (part.first() > reached + 1 || reached >= index) break;
             if (part.last() <= reached) continue;
             log.add(part);
             reached = part.last();
-            until = part.untilMillis();
         }
         return new Chain(base, log);
     }
@@ -120,53 +129,79 @@ public final class ArchiveListing {
         return chainOf(new FullBackup(index, 0, 0, 0), NEWEST).lastIndex();
     }
 
-    /// Returns what restores a moment; null if nothing does.
+    /// Returns what restores the state after an entry; null if nothing does.
     ///
-    /// @param atMillis or [#NEWEST]
-    public @Nullable Chain chainFor(long atMillis) {
-        var chain = chainTowards(atMillis);
-        boolean arrives = chain != null && (atMillis == NEWEST
-                ? chain.lastIndex() >= end.index()
-                : chain.untilMillis() >= atMillis);
-        return arrives ? chain : null;
+    /// @param index or [#NEWEST]
+    public @Nullable Chain chainTo(long index) {
+        var chain = chainTowards(index);
+        return chain != null && chain.lastIndex() >= (index == NEWEST ? end.index() : index)
+                ? chain
+                : null;
     }
 
-    /// Returns the chain that gets closest to a moment; null if all backups are later.
-    public @Nullable Chain chainTowards(long atMillis) {
+    /// Returns the chain that gets closest to an entry; null if all backups are later.
+    public @Nullable Chain chainTowards(long index) {
         for (var base : checked.reversed()) {
-            if (base.millis() <= atMillis) return chainOf(base, atMillis);
+            if (base.index() <= index) return chainOf(base, index);
         }
         return null;
     }
 
-    /// Returns the times after the oldest backup that none of these listings restores on its own.
+    /// Returns the periods after the oldest backup that none of these listings restores on its own.
     ///
     /// @param listings [subsets][#forRestore] of one listing
     public static List<Span> gapsOf(List<ArchiveListing> listings) {
-        var spans = listings.stream().flatMap(listing -> listing.spans().stream())
-                .sorted(Comparator.comparingLong(Span::fromMillis)).toList();
-        if (spans.isEmpty()) return List.of();
         var gaps = new ArrayList<Span>();
-        long reached = spans.getFirst().fromMillis();
-        for (var span : spans) {
-            if (span.fromMillis() > reached) gaps.add(new Span(reached, span.fromMillis()));
-            reached = Math.max(reached, span.untilMillis());
+        ArchiveEnd reached = null;
+        var runs = listings.stream().flatMap(listing -> listing.runs().stream())
+                .sorted(Comparator.comparingLong(run -> run.getFirst().firstIndex())).toList();
+        for (var run : runs) {
+            var first = run.getFirst();
+            if (reached != null && first.firstIndex() > reached.index()) {
+                gaps.add(new Span(reached.index(), reached.millis(), first.firstIndex(),
+                        first.fromMillis()));
+            }
+            var last = new ArchiveEnd(run.getLast().lastIndex(), run.getLast().untilMillis());
+            reached = reached == null ? last : reached.max(last);
         }
-        if (listings.stream().allMatch(listing -> listing.chainFor(NEWEST) == null))
-            gaps.add(new Span(reached, listings.getFirst().end.millis()));
+        if (reached != null
+                && listings.stream().allMatch(listing -> listing.chainTo(NEWEST) == null)) {
+            var end = listings.getFirst().end;
+            gaps.add(new Span(reached.index(), reached.millis(), end.index(), end.millis()));
+        }
         return List.copyOf(gaps);
     }
 
-    /// Returns the times that can be restored, the oldest first.
+    /// Returns the periods that can be restored, in the order of the log. One ends at a gap, and
+    /// where the date goes back.
     public List<Span> spans() {
-        var spans = new ArrayList<Span>();
-        for (int i = 0; i < checked.size(); i++) {
-            var base = checked.get(i);
-            long next = i + 1 < checked.size() ? checked.get(i + 1).millis() : NEWEST;
-            long until = Math.min(next, chainOf(base, next).untilMillis());
-            boolean continues = !spans.isEmpty() && spans.getLast().untilMillis() >= base.millis();
-            spans.add(new Span(continues ? spans.removeLast().fromMillis() : base.millis(), until));
+        return runs().stream().flatMap(List::stream).toList();
+    }
+
+    /// Whether the names show that the date has gone back.
+    public boolean hasStepBack() {
+        var spans = spans();
+        return IntStream.range(1, spans.size()).anyMatch(
+                i -> Dates.goesBack(spans.get(i - 1).untilMillis(), spans.get(i).fromMillis()));
+    }
+
+    /// Returns the spans of each part of the archive that has no gap.
+    private List<List<Span>> runs() {
+        var runs = new ArrayList<List<Span>>();
+        for (int i = 0; i < checked.size();) {
+            var chain = chainOf(checked.get(i), NEWEST);
+            var ends = new ArrayList<>(chain.log().stream().map(LogPart::end).toList());
+            var spans = new ArrayList<>(List.of(Span.at(checked.get(i++).end())));
+            while (i < checked.size() && checked.get(i).index() <= chain.lastIndex())
+                ends.add(checked.get(i++).end());
+            ends.sort(Comparator.comparingLong(ArchiveEnd::index));
+            for (var next : ends) {
+                spans.add(Dates.goesBack(spans.getLast().untilMillis(), next.millis())
+                        ? Span.at(next)
+                        : spans.removeLast().extendedTo(next));
+            }
+            runs.add(spans);
         }
-        return spans;
+        return runs;
     }
 }

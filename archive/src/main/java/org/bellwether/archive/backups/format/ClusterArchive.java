@@ -88,7 +88,7 @@ public final class ClusterArchive {
     /// Lists all backups, and the parts of the log that begin at this index or later.
     public ArchiveListing list(long fromIndex) throws IOException {
         var first = listOnce(fromIndex);
-        if (first.chainFor(ArchiveListing.NEWEST) != null) return first;
+        if (first.chainTo(ArchiveListing.NEWEST) != null) return first;
         // A listing beside an uploader can show an object and miss the one before. The next one has both.
         return listOnce(fromIndex).endingAt(first.end());
     }
