@@ -50,6 +50,7 @@ final class NodeTicker {
 
     /// Each tick schedules the next, until the node stops.
     void start() {
+        wiring.progress.start(wiring.loop.nanoTime());
         timer.start(this::tick, this::countSleptTick);
     }
 

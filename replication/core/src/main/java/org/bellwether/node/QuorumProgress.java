@@ -45,7 +45,11 @@ final class QuorumProgress {
         node.pauses.listen(election, pause -> checkedNanos += pause - election.toNanos());
         this.stuckNanosMax = Duration.ofMillis(parts.settings().limits().timeoutMillisMax())
                 .toNanos();
-        this.checkedNanos = parts.platform().loop().nanoTime();
+    }
+
+    /// The replay of the log before this moment is no stall.
+    void start(long nowNanos) {
+        checkedNanos = nowNanos;
     }
 
     /// Returns the time as of the last heartbeat.

@@ -29,7 +29,8 @@ public final class FailedChecks {
         if (note.isEmpty()) return List.of();
         return store.cluster().members().stream().filter(ClusterView.Peer::isUp)
                 .flatMap(peer -> failuresOf(peer.member(), note).stream())
-                .filter(failure -> store.clusterMillis() - failure.millis() < EXPIRY_MILLIS)
+                .filter(failure -> Math
+                        .abs(store.clusterMillis() - failure.millis()) < EXPIRY_MILLIS)
                 .toList();
     }
 

@@ -6,7 +6,8 @@ package org.bellwether.storage;
 /// It is stored in the bits above the date, so that it is atomic with every entry and snapshot.
 ///
 /// @param isUnconfirmed whether the voters have not agreed on the date since the last downtime
-/// @param setBackMillis how far the date was set back, less how far it was set forward since. It is
+/// @param setBackMillis how far the date was set back, less how far it was set forward since, or how
+///                      far a voter was slightly ahead of it. It is
 ///                      rounded up to 14 significant bits of its seconds
 public record DateDoubt(boolean isUnconfirmed, long setBackMillis) {
 

@@ -42,7 +42,7 @@ final class ServerCommands {
                         .since("1.0.0", "Shows the commands that all nodes receive."),
                 SERVER.command("time", 1, LOADING, STALE, FAST).tips(NONDETERMINISTIC)
                         .needs(AccessRequirement.LOGIN).simple(ServerCommands::time)
-                        .since("2.6.0", "Returns the time of this node."));
+                        .since("2.6.0", "Returns the cluster's date."));
     }
 
     /// Returns the subcommands that `MEMORY` has beside those on keys.

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// majority confirms the date. It does not count where that could expire a key early:
 /// * for as far as the logged date may have been behind ([DateDoubt]);
 /// * beyond this node's own estimate, if it was running;
-/// * while a key lives whose TTL this leader has set during the gap.
+/// * while a key lives whose TTL this leader has set during the gap, or its unapplied entries
+///   might set one.
 ///
 /// Before cluster version 4 there is one clock for both. It moves towards the wall clock by one part
 /// in [#SLEW].
@@ -28,6 +29,9 @@ final class ClusterClock {
     static final long STEP_MILLIS_MIN = 100;
     /// Clocks that differ by at most this much agree.
     static final long AGREEMENT_MILLIS = 1_000;
+    /// Up to this difference between the voters, the log records it in place of an unconfirmed date.
+    private static final long SKEW_MILLIS_MAX = 60_000;
+    private static final long WAIT_MILLIS_MAX = 2_000;
     /// A gap below this fraction of a set-back is no correction of it.
     private static final long CORRECTION_RATIO = 1_000;
     private static final long NANOS = 1_000_000;
@@ -49,15 +53,14 @@ final class ClusterClock {
             return millis + Math.max(0, nowNanos - atNanos) / NANOS;
         }
 
-        Elapsed plus(long moreMillis) {
-            return new Elapsed(millis + moreMillis, atNanos);
-        }
     }
 
     private static final class Gap {
         /// This node's estimate before the gap; null after a start.
         final @Nullable Elapsed limit;
         long latestDeadline;
+        @Nullable
+        Long waitsSinceNanos;
 
         Gap(@Nullable Elapsed limit) {
             this.limit = limit;
@@ -139,33 +142,45 @@ final class ClusterClock {
     Stamp decide(long nowNanos, long wallMillis, @Nullable DateRange majority) {
         var now = now(nowNanos, wallMillis);
         if (!now.hasDate()) return now;
-        long step = 0;
-        if (majority != null) {
-            if (countDowntime(now, majority, nowNanos)) now = now(nowNanos, wallMillis);
-            step = majority.distanceFrom(now.dateMillis());
-            if (Math.abs(step) <= STEP_MILLIS_MIN) step = 0;
-            if (majority.latest() - (now.dateMillis() + step) <= AGREEMENT_MILLIS) {
-                isConfirmed = true;
-                gap = null;
-            }
+        if (majority == null) return withDoubt(now, !isConfirmed);
+        if (gap != null) {
+            if (!countDowntime(gap, now, majority, nowNanos)) return withDoubt(now, true);
+            now = now(nowNanos, wallMillis);
         }
-        if (step == 0 && isConfirmed != now.doubt().isUnconfirmed()) return now;
-        return new Stamp(now.elapsedMillis(), valid(now.dateMillis() + step),
-                new DateDoubt(!isConfirmed, setBackAfter(step)));
+        long step = majority.distanceFrom(now.dateMillis());
+        if (Math.abs(step) <= STEP_MILLIS_MIN) step = 0;
+        long date = valid(now.dateMillis() + step);
+        long lagMax = majority.latest() - date;
+        if (lagMax <= AGREEMENT_MILLIS) {
+            isConfirmed = true;
+            gap = null;
+        }
+        // Clocks that are seconds apart must not keep all later downtime from counting.
+        boolean isBounded = !isConfirmed
+                && majority.latest() - majority.earliest() <= SKEW_MILLIS_MAX;
+        return new Stamp(now.elapsedMillis(), date, new DateDoubt(!isConfirmed && !isBounded,
+                Math.max(setBackAfter(step), isBounded ? lagMax : 0)));
     }
 
-    private boolean countDowntime(Stamp now, DateRange majority, long nowNanos) {
-        var open = gap;
-        if (open == null || elapsed == null) return false;
+    private static Stamp withDoubt(Stamp now, boolean isUnconfirmed) {
+        return new Stamp(now.elapsedMillis(), now.dateMillis(),
+                new DateDoubt(isUnconfirmed, now.doubt().setBackMillis()));
+    }
+
+    /// Returns false if the downtime must wait for a moment without an entry under way.
+    private boolean countDowntime(Gap open, Stamp now, DateRange majority, long nowNanos) {
         long millis = majority.earliest() - now.dateMillis();
         long setBack = logged.doubt().setBackMillis();
         if (millis > setBack / CORRECTION_RATIO) millis -= setBack;
         if (open.limit != null)
             millis = Math.min(millis, open.limit.at(nowNanos) - now.elapsedMillis());
-        if (millis <= 0 || open.latestDeadline > now.elapsedMillis()
-                || hasEntryUnderWay.getAsBoolean())
-            return false;
-        elapsed = elapsed.plus(millis);
+        if (millis <= 0 || open.latestDeadline > now.elapsedMillis()) return true;
+        if (hasEntryUnderWay.getAsBoolean()) {
+            if (millis <= AGREEMENT_MILLIS) return true;
+            if (open.waitsSinceNanos == null) open.waitsSinceNanos = nowNanos;
+            return nowNanos - open.waitsSinceNanos > WAIT_MILLIS_MAX * NANOS;
+        }
+        elapsed = new Elapsed(now.elapsedMillis() + millis, nowNanos);
         return true;
     }
 

@@ -87,15 +87,36 @@ class ClusterClockTest {
         assertEquals(new Stamp(trueMillis, trueMillis), log(-DECADES, 0, 0));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void lateDowntimeDoesNotShortenANewTtl(boolean isApplied) {
+    @Test
+    void lateDowntimeDoesNotShortenANewTtl() {
         restartAfter(HOUR);
         log(-DECADES, 0);
-        if (isApplied) clock.deadlineSet(START + MINUTE);
-        hasEntryUnderWay = !isApplied;
+        clock.deadlineSet(START + MINUTE);
 
         assertEquals(new Stamp(START, trueMillis), log(-DECADES, 0, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateDowntimeWaitsBrieflyForAnEntryThatMaySetATtl(boolean staysBusy) {
+        restartAfter(HOUR);
+        log(-DECADES, 0);
+        hasEntryUnderWay = true;
+        assertEquals(START, log(-DECADES, 0, 0).dateMillis());
+        pass(MINUTE);
+        hasEntryUnderWay = staysBusy;
+
+        assertEquals(new Stamp(trueMillis - (staysBusy ? HOUR : 0), trueMillis),
+                log(-DECADES, 0, 0));
+    }
+
+    @Test
+    void clocksThatAreSecondsApartStillCountDowntime() {
+        for (int days = 1; days <= 3; days++) {
+            restartAfter(DAY);
+            long lag = trueMillis - log(0, 3_000).elapsedMillis();
+            assertTrue(lag >= 0 && lag <= days * 3_000, "a lag of " + lag);
+        }
     }
 
     @Test
