@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SuppressWarnings("NullAway.Init")
 class TokenLifetimeTest {
     private static final String PASSWORD = "a-long-password";
     private static final String KEY = "{\"key\":\"YQ==\"}";

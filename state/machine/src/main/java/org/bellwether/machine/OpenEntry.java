@@ -50,6 +50,9 @@ public final class OpenEntry {
     /// identity, so a layer must also be too small to have packed rows.
     private static final int LAYER_ROWS_MAX = 32 * 1024;
 
+    /// The steps of calls and timers that take as long as the removal of a small key.
+    private static final int STEPS_PER_REMOVAL = 800;
+
     private final RunningEntry.Start start;
     private final CommitMetadata before;
     private final Stamp now;
@@ -60,6 +63,7 @@ public final class OpenEntry {
     private final ChangedKeyspace keyspace;
     private final CommandExecutor execution;
     private final Work work;
+    private final CallRunner calls;
     /// Has the limits of reads on the event loop.
     private final CallRunner readCalls;
     private long lastStart;
@@ -99,7 +103,7 @@ public final class OpenEntry {
         this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());
         this.journal = new Journal(limits.pieceBytes());
         this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
-        var calls = CallRunner.forLeader(start.calls(), start.limits(), limits.bytesMax(),
+        this.calls = CallRunner.forLeader(start.calls(), start.limits(), limits.bytesMax(),
                 limits.rowBytesMax(), journal,
                 host.budget());
         calls.setHeldBytesMax(Math.max(commandBytesMax, limits.rowBytesMax()));
@@ -230,6 +234,21 @@ public final class OpenEntry {
         isTick = true;
         rowKeys.forEach(this::prolongOverdueOutcome);
         execution.removeDue(keyspace.fittingInHistory(rowKeys));
+    }
+
+    /// Estimates the work of removing what the writes have left to expire; after [#removeDue], the
+    /// work that this entry has done. The unit is the removal of one small key.
+    ///
+    /// A timer takes about as many steps to remove elements as calls took to add them. The blocks of
+    /// a collection do not count, because each entry removes as much garbage as it adds blocks.
+    public long expiryWork() {
+        int sign = isTick ? -1 : 1;
+        long rows = sign * keyspace.addedExpiringRows();
+        // The rows of a flushed database have no deadline, so any new row pays for one of them.
+        if (start.catalog().flushedKeys(before.keys()) > 0)
+            rows = Math.max(rows, sign * (keyspace.rowCount() - before.keys()));
+        long steps = isTick || keyspace.hasChangedTimed() ? calls.steps() : 0;
+        return Math.max(0, rows) + Math.ceilDiv(steps, STEPS_PER_REMOVAL);
     }
 
     /// Its client may still be repeating the write.

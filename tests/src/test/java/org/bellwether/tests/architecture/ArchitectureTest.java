@@ -200,7 +200,7 @@ class ArchitectureTest {
                             "node.loop", "node.requests", "node.scans", "node.state", "raft",
                             "request", "storage", "transport")
                     .outside(JDK),
-            module("node.membership").uses("checks", "node.integrity")
+            module("node.membership").uses("checks", "machine", "node.integrity")
                     .uses("api", "log", "memory", "node.checksums", "node.config", "node.context",
                             "node.log", "node.loop", "node.requests", "node.snapshots",
                             "node.state", "node.time", "raft", "request", "storage", "transport")
@@ -223,7 +223,7 @@ class ArchitectureTest {
                             "machine.rows", "machine.tree", "machine.views", "memory",
                             "node.background", "node.config", "node.context", "node.eviction",
                             "node.leases", "node.loop", "node.membership", "node.queues",
-                            "node.requests", "raft", "request", "storage", "transport")
+                            "node.requests", "node.time", "raft", "request", "storage", "transport")
                     .outside(JDK),
             module("node.shutdown")
                     .uses("api", "node.context", "node.loop", "node.writes", "raft")

@@ -2,8 +2,10 @@ package org.bellwether.node.membership;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
+import org.bellwether.machine.Layers;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.time.ClusterTime;
 import org.bellwether.node.time.ExpiredRows;
@@ -45,6 +47,15 @@ public final class LeaderTerm {
     /// Returns the time for the next entry.
     public Stamp stamp() {
         return time.stamp();
+    }
+
+    public ExpiryPace expiryPace() {
+        return expiryPace;
+    }
+
+    /// See [ExpiredRows#find].
+    public List<Bytes> findExpired(Layers layers, Stamp now, int countMax) {
+        return expired.find(layers, now, countMax);
     }
 
     /// Returns the writes that the current version of the state machine supports; refuses the others.

@@ -5,14 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.HistoryRetention;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.scans.FlushedKeys;
 import org.bellwether.raft.Raft;
+import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 
@@ -41,26 +44,34 @@ public final class ExpiredRows {
 
     /// Appends an entry that removes expired keys and the rows that `FLUSHDB` has left, if there are any. Called by the leader at each tick.
     public void removeExpired(Raft raft, ExpiryPace pace) {
-        pace.tick(raft.last().index());
-        long keys = storage.metadata().keys();
-        if (!time.isSet(raft) || storage.appliedIndex() < pace.removalIndex()
-                || !context.tablesAreTrusted() || !pace.isDue(keys)) {
+        if (!pace.tick() || !time.isSet(raft) || storage.appliedIndex() < pace.removalIndex()
+                || !context.tablesAreTrusted()) {
             return;
         }
         var now = time.stamp();
         var applied = storage.metadata().stamp();
-        var expired = machine.unreadable().expiredKeys(storage,
-                machine.catalog().expiryClocks(latest(now, applied)),
-                Limits.DUE_KEYS_MAX);
-        if (machine.catalog().flushedKeys(keys) > 0) {
-            expired = new ArrayList<>(expired);
-            expired.addAll(flushedKeys.take(Limits.DUE_KEYS_MAX - expired.size()));
-        }
+        var expired = find(storage, machine.catalog(), now, Limits.DUE_KEYS_MAX);
         boolean isDue = !expired.isEmpty() || now.differsInDate(applied)
                 || machine.catalog().hasGarbage()
                 || new HistoryRetention(machine.catalog(), now).isDue();
         if (isDue && context.proposeRemoval(now, fittingInEntry(expired)))
-            pace.removed(raft.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
+            pace.removedAtTick(raft.last().index(), expired.size() == Limits.DUE_KEYS_MAX);
+    }
+
+    /// Returns the keys of expired rows, the earliest first, and then of those that `FLUSHDB` has left.
+    public List<Bytes> find(Layers layers, Stamp now, int countMax) {
+        return find(layers, layers.catalog(), now, countMax);
+    }
+
+    private List<Bytes> find(RowReader rows, Catalog catalog, Stamp now, int countMax) {
+        var metadata = rows.metadata();
+        var found = machine.unreadable().expiredKeys(rows,
+                catalog.expiryClocks(latest(now, metadata.stamp())), countMax);
+        if (catalog.flushedKeys(metadata.keys()) > 0) {
+            found = new ArrayList<>(found);
+            found.addAll(flushedKeys.take(countMax - found.size()));
+        }
+        return found;
     }
 
     /// Returns whether [#removeExpired] will find rows within this time.

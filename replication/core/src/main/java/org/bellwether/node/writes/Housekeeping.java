@@ -4,6 +4,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.TurnBudget;
@@ -27,6 +28,7 @@ final class Housekeeping implements Eviction.LogEnd {
     private final DeferredEntries deferred = new DeferredEntries();
     /// Whether writes wait until enough keys are evicted.
     private boolean holdsWritesBack;
+    private long lastRemovalWork;
 
     Housekeeping(WriteParts parts, WriteExecutor executor, Raft raft, LeaderTerm term) {
         this.parts = parts;
@@ -39,7 +41,26 @@ final class Housekeeping implements Eviction.LogEnd {
 
     /// Appends what must precede the next writes, and returns whether they may follow in this turn.
     boolean prepareForWrites() {
-        return !appendDeferred() && makeRoom(false);
+        return !appendDeferred() && payForExpiry() && makeRoom(false);
+    }
+
+    /// Removes the expired rows that earlier writes [owe][ExpiryPace], and returns whether writes may
+    /// follow in this turn.
+    private boolean payForExpiry() {
+        var pace = term.expiryPace();
+        int owed = pace.rowsOwed();
+        if (owed == 0 || !isOpen()) return true;
+        var now = term.stamp();
+        // The loop reads each row, perhaps from the disk.
+        var rowKeys = term.findExpired(log.layers(), now,
+                parts.storage().isSlow() ? Math.min(owed, Limits.DUE_KEYS_MAX) : owed);
+        if (rowKeys.isEmpty() || !appendRemoval(now, rowKeys)) {
+            pace.forgive();
+            return true;
+        }
+        pace.paid(raft.last().index(), lastRemovalWork);
+        if (pace.holdsWrites()) executor.yieldLoop();
+        return !pace.holdsWrites();
     }
 
     void onTick() {
@@ -64,6 +85,7 @@ final class Housekeeping implements Eviction.LogEnd {
         if (entry.needsPieces() && rowKeys.size() > 1)
             return appendRemoval(stamp, rowKeys.subList(0, rowKeys.size() / 2));
         if (!space.fitsIntoLog(entry.bytes())) return false;
+        lastRemovalWork = entry.expiryWork();
         executor.appendEntry(entry, ExecutedWrites.NONE);
         return true;
     }

@@ -310,6 +310,7 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     private void append(OpenEntry entry, ExecutedWrites executed) {
         if (entry.isNeeded() || executed.needEntry()) {
+            term.expiryPace().wrote(entry.expiryWork());
             appendEntry(entry, executed);
         } else if (!executed.isEmpty()) {
             if (parts.safeguards().logsUnchangedOutcomes()) receipts.keep(executed);

@@ -60,6 +60,7 @@ public final class ChangedKeyspace implements Keyspace {
     private int changingCommands;
     private int expiredKeys;
     private boolean hasSeenTime;
+    private boolean hasChangedTimed;
     private @Nullable KeyNote note;
 
     /// A value as its row holds it.
@@ -325,6 +326,22 @@ public final class ChangedKeyspace implements Keyspace {
         rows.resetChangedBlockBytes();
     }
 
+    /// Returns by how many the rows with a deadline have grown, or shrunk. A large one counts several
+    /// times.
+    public long addedExpiringRows() {
+        return rows.addedExpiring();
+    }
+
+    /// Returns the number of all rows.
+    public long rowCount() {
+        return rows.count();
+    }
+
+    /// Whether a collection has changed that has a [timer][CollectionRow#timer].
+    public boolean hasChangedTimed() {
+        return hasChangedTimed;
+    }
+
     /// Returns the number of keys that were removed because they had expired.
     public int expiredKeys() {
         return expiredKeys;
@@ -528,6 +545,7 @@ public final class ChangedKeyspace implements Keyspace {
         long timerBefore = timerOf(rows.get(rowKey));
         long timer = timerOf(after);
         rows.put(rowKey, after);
+        hasChangedTimed |= timer != Versioned.NEVER;
         if (timer != timerBefore) {
             rows.put(RowKeys.ofTimer(rowKey),
                     timer == Versioned.NEVER ? null : ChangedRows.ownRow(Bytes.EMPTY, timer));

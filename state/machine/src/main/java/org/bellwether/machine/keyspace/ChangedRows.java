@@ -67,6 +67,7 @@ final class ChangedRows {
     /// The changed rows in key order; null until a script lists keys.
     private @Nullable NavigableMap<Bytes, @Nullable Versioned> sorted;
     private long addedBlocks;
+    private long addedExpiring;
     private long changedBlockBytes;
     private int resets;
     private long count;
@@ -175,6 +176,7 @@ final class ChangedRows {
         var key = row.key;
         int added = (after == null ? 0 : 1) - (row.now == null ? 0 : 1);
         count += added;
+        addedExpiring += expiringRows(after) - expiringRows(row.now);
         if (added != 0 && catalog.hasSpaces()) {
             int space = RowKeys.spaceOf(key);
             if (space != 0) editCatalog().count(space, added);
@@ -205,6 +207,17 @@ final class ChangedRows {
         row.omittedBytes = before.value().length();
         row.before = new Versioned(Bytes.EMPTY, before.created(), before.modified(),
                 before.version(), before.expires());
+    }
+
+    /// A large row counts several times, as it does for a block.
+    private static int expiringRows(@Nullable Versioned row) {
+        return row == null || row.expires() == Versioned.NEVER
+                ? 0
+                : 1 + row.value().length() / Tree.BLOCK_BYTES_MAX;
+    }
+
+    long addedExpiring() {
+        return addedExpiring;
     }
 
     private static int length(@Nullable Versioned row) {
