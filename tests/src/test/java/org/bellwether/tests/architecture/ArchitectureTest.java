@@ -199,7 +199,7 @@ class ArchitectureTest {
                     .uses("api", "machine", "machine.keyspace", "node.config", "node.context",
                             "node.loop", "node.requests", "node.scans", "node.state", "raft",
                             "request", "storage", "transport")
-                    .outside(JDK),
+                    .outside(JDK, SLF4J),
             module("node.membership").uses("checks", "machine", "node.integrity")
                     .uses("api", "log", "memory", "node.checksums", "node.config", "node.context",
                             "node.log", "node.loop", "node.requests", "node.snapshots",
@@ -386,7 +386,8 @@ class ArchitectureTest {
                             JDK,
                             SLF4J,
                             NETTY),
-            module("server.metrics").uses("jobs", "node.integrity").uses("checks", "node.queues")
+            module("server.metrics").uses("jobs", "node.integrity", "node.time")
+                    .uses("checks", "node.queues")
                     .uses("memory")
                     .uses("node.requests", "node.redelivery", "request", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
@@ -477,7 +478,8 @@ class ArchitectureTest {
                             "simulation.world", "storage", "transport")
                     .outside(JDK),
             module("cli.terminal").uses("server.config").outside(JDK),
-            cliPart("cli.options").uses("archive.backups", "archive.backups.store")
+            cliPart("cli.options")
+                    .uses("server.offline", "archive.backups", "archive.backups.store")
                     .uses("server.config", "frontend.tls", "frontend.security"),
             cliPart("cli.client")
                     .uses("server.folder", "frontend.client", "frontend.tls", "frontend.json",

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// This node's estimate of the cluster's two clocks: the last logged [Stamp], plus the time since
 /// then by the monotonic clock. Pure.
 ///
-/// **Wall clocks count only as a majority** ([DateRange#ofMajority]). The date moves into the
+/// **Wall clocks count only as a majority** ([ClockRange#ofMajority]). The date moves into the
 /// majority's range, and otherwise runs on. So it stays right if one of two answering voters is wrong.
 ///
 /// **The elapsed time follows the date only across a gap**: the time from an entry until now, if
@@ -139,7 +139,7 @@ final class ClusterClock {
     /// Returns the time for the next entry, after the majority's corrections.
     ///
     /// @param majority null if too few voters have answered
-    Stamp decide(long nowNanos, long wallMillis, @Nullable DateRange majority) {
+    Stamp decide(long nowNanos, long wallMillis, @Nullable ClockRange majority) {
         var now = now(nowNanos, wallMillis);
         if (!now.hasDate()) return now;
         if (majority == null) return withDoubt(now, !isConfirmed);
@@ -168,7 +168,7 @@ final class ClusterClock {
     }
 
     /// Returns false if the downtime must wait for a moment without an entry under way.
-    private boolean countDowntime(Gap open, Stamp now, DateRange majority, long nowNanos) {
+    private boolean countDowntime(Gap open, Stamp now, ClockRange majority, long nowNanos) {
         long millis = majority.earliest() - now.dateMillis();
         long setBack = logged.doubt().setBackMillis();
         if (millis > setBack / CORRECTION_RATIO) millis -= setBack;

@@ -41,9 +41,9 @@ public final class WallClockExchange {
     private final long idOffset;
     private long roundNanos;
     private long ownOffsetMillis;
-    private @Nullable DateRange majorityOffset;
+    private @Nullable ClockRange majorityOffset;
 
-    private record Reading(DateRange offset, long sentNanos) {}
+    private record Reading(ClockRange offset, long sentNanos) {}
 
     public WallClockExchange(NodeId self, Platform platform, Machine machine, Transport transport,
             NodeContext context) {
@@ -63,7 +63,7 @@ public final class WallClockExchange {
 
     /// Returns the dates that a majority of the voters vouches for; null if too few have answered.
     @Nullable
-    DateRange majority(long nowNanos, long ownMillis) {
+    ClockRange majority(long nowNanos, long ownMillis) {
         long offset = ownMillis - millisOf(nowNanos);
         if (majorityOffset == null || Math.abs(offset - ownOffsetMillis) > JITTER_MILLIS) {
             // The other clocks may have been set too.
@@ -75,28 +75,28 @@ public final class WallClockExchange {
         return majorityOffset == null ? null : majorityOffset.plus(millisOf(nowNanos));
     }
 
-    private @Nullable DateRange offsetOfMajority(long nowNanos) {
+    private @Nullable ClockRange offsetOfMajority(long nowNanos) {
         var raft = context.raft();
         if (raft == null) return null;
-        if (!isSupported()) return DateRange.at(ownOffsetMillis);
+        if (!isSupported()) return ClockRange.at(ownOffsetMillis);
         var voters = raft.membership().voters();
-        var offsets = new ArrayList<DateRange>();
+        var offsets = new ArrayList<ClockRange>();
         for (var voter : voters) {
             var offset = offsetOf(voter, nowNanos);
             if (offset != null) offsets.add(offset);
         }
-        return DateRange.ofMajority(offsets, voters.size());
+        return ClockRange.ofMajority(offsets, voters.size());
     }
 
-    private @Nullable DateRange offsetOf(NodeId node, long nowNanos) {
-        if (node.equals(self)) return DateRange.at(ownOffsetMillis);
+    private @Nullable ClockRange offsetOf(NodeId node, long nowNanos) {
+        if (node.equals(self)) return ClockRange.at(ownOffsetMillis);
         var reading = readings.get(node);
         return reading == null || isOld(reading.sentNanos, nowNanos) ? null : reading.offset;
     }
 
     /// Returns what a node's clock shows; null if it has not answered lately.
     @Nullable
-    DateRange of(NodeId node, long nowNanos) {
+    ClockRange of(NodeId node, long nowNanos) {
         var offset = offsetOf(node, nowNanos);
         return offset == null ? null : offset.plus(millisOf(nowNanos));
     }
@@ -117,7 +117,7 @@ public final class WallClockExchange {
                 || last != null && sentNanos - last.sentNanos < 0)
             return;
         readings.put(peer, new Reading(
-                new DateRange(millis - millisOf(nowNanos), millis - millisOf(sentNanos)),
+                new ClockRange(millis - millisOf(nowNanos), millis - millisOf(sentNanos)),
                 sentNanos));
         forgetMajority();
     }

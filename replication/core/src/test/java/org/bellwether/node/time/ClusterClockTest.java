@@ -43,9 +43,9 @@ class ClusterClockTest {
     ///
     /// @param errors of the clocks that answer; the first is the leader's
     private Stamp log(long... errors) {
-        var clocks = Arrays.stream(errors).mapToObj(error -> DateRange.at(trueMillis + error));
+        var clocks = Arrays.stream(errors).mapToObj(error -> ClockRange.at(trueMillis + error));
         var stamp = clock.decide(nanos, trueMillis + errors[0],
-                DateRange.ofMajority(clocks.toList(), voters));
+                ClockRange.ofMajority(clocks.toList(), voters));
         logged = Stamp.ofStored(stamp.elapsedMillis(), stamp.storedDate());
         clock.applied(logged, nanos);
         return logged;
@@ -115,7 +115,7 @@ class ClusterClockTest {
         for (int days = 1; days <= 3; days++) {
             restartAfter(DAY);
             long lag = trueMillis - log(0, 3_000).elapsedMillis();
-            assertTrue(lag >= 0 && lag <= days * 3_000, "a lag of " + lag);
+            assertTrue(lag >= 0 && lag <= days * 3_000L, "a lag of " + lag);
         }
     }
 
@@ -131,7 +131,7 @@ class ClusterClockTest {
     @Test
     void followerOfALeaderThatLacksDowntimeDoesNotConfirmItsDate() {
         restartAfter(HOUR);
-        clock.decide(nanos, trueMillis, DateRange.at(trueMillis));
+        clock.decide(nanos, trueMillis, ClockRange.at(trueMillis));
         clock.heard(START, nanos);
 
         assertTrue(log(0, -DECADES).doubt().isUnconfirmed());
@@ -196,7 +196,7 @@ class ClusterClockTest {
     @Test
     void leadersTimeReplacesTheOwnEstimate() {
         restartAfter(HOUR);
-        clock.decide(nanos, trueMillis, DateRange.at(trueMillis));
+        clock.decide(nanos, trueMillis, ClockRange.at(trueMillis));
         assertEquals(START + HOUR, elapsed());
         clock.heard(START + 10, nanos);
         pass(MINUTE);
