@@ -99,7 +99,7 @@ public final class BackupService implements AutoCloseable {
         note = now;
         if (uploader != null && before != null && before.number(Field.FULL_INDEX) > 0
                 && (now == null || now.number(Field.SINCE) != before.number(Field.SINCE))) {
-            var upload = new FinalUpload(before, log);
+            var upload = new FinalUpload(before, log, store.clusterMillis());
             endingAfterIndex = upload.afterIndex();
             ending = upload.start(uploader, OptionalLong.empty());
         }
@@ -156,7 +156,7 @@ public final class BackupService implements AutoCloseable {
         var newest = log.lastIndex() == 0 ? null : BackupNote.of(store.settings());
         return newest == null || !newest.belongsTo(store.cluster().id())
                 ? null
-                : new FinalUpload(newest, log);
+                : new FinalUpload(newest, log, store.clusterMillis());
     }
 
     /// Stops the regular uploads. Called off the loop. It waits only for seconds if a bucket hangs.

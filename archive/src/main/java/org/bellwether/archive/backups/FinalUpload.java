@@ -32,13 +32,23 @@ public final class FinalUpload {
 
     private final BackupNote note;
     private final ArchiveEnd applied;
+    private final long nowMillis;
     private volatile boolean isUploaded;
 
     /// Called on the loop. The upload ends with the entry that the node has applied by now.
-    FinalUpload(BackupNote note, CommittedLog entries) {
+    FinalUpload(BackupNote note, CommittedLog entries, long nowMillis) {
         this.note = note;
+        this.nowMillis = nowMillis;
         this.applied = new ArchiveEnd(entries.lastIndex(),
-                Dates.after(note.number(Field.LOG_TIME), entries.lastMillis()));
+                notBefore(note.number(Field.LOG_TIME), entries.lastMillis()));
+    }
+
+    /// The last entry of an idle cluster is older than the previous upload. That is no step back,
+    /// unless the present date is older too.
+    private long notBefore(long previousMillis, long millis) {
+        return Dates.goesBack(previousMillis, nowMillis)
+                ? millis
+                : Math.max(previousMillis, millis);
     }
 
     /// Returns the index after which the upload may need the log.
@@ -92,7 +102,10 @@ public final class FinalUpload {
             long uploaded = listing.endOfLogAfter(afterIndex());
             if (uploaded < end.index()) {
                 ForkCheck.requireSameLog(archive, listing, end.index(), entries);
-                var part = new LogPart(uploaded + 1, end.index(), end.millis(), 0);
+                long previous = listing.parts().stream().filter(each -> each.last() == uploaded)
+                        .mapToLong(LogPart::untilMillis).max().orElse(0);
+                var part = new LogPart(uploaded + 1, end.index(),
+                        notBefore(previous, end.millis()), 0);
                 archive.add(part, sink -> entries.copy(part, sink));
             }
             if (Math.max(uploaded, end.index()) < applied.index())

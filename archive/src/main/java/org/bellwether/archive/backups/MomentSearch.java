@@ -37,6 +37,7 @@ final class MomentSearch {
     /// The last date, and the last entry that is known to belong to it.
     private long millis;
     private long index;
+    private long datedIndex;
     private boolean isBefore = true;
     /// The last index that the search has passed, and the date up to which names say it was the last.
     private long reached;
@@ -119,6 +120,7 @@ final class MomentSearch {
     }
 
     private void readPart(LogPart part, DateReader reader) throws IOException {
+        long indexBefore = datedIndex;
         long[] next = {part.first()};
         boolean isRead = reader.read(part, date -> {
             long entry = next[0]++;
@@ -129,7 +131,10 @@ final class MomentSearch {
             passBackupsThrough(entry);
         });
         if (!isRead) return;
-        untilMillis = Dates.after(untilMillis, part.untilMillis());
+        // Only an entry proves a step back. A node that stops names its part after its last dated entry.
+        untilMillis = datedIndex == indexBefore
+                ? Math.max(untilMillis, part.untilMillis())
+                : Dates.after(untilMillis, part.untilMillis());
         includeUndated(part.last(), part.untilMillis());
     }
 
@@ -154,6 +159,7 @@ final class MomentSearch {
         isBefore = date <= atMillis;
         isInGap = false;
         index = entry;
+        datedIndex = entry;
         millis = date;
         // The name of an earlier object says nothing about the time after a step back.
         untilMillis = Dates.after(untilMillis, date);

@@ -31,15 +31,19 @@ public record RetentionRule(Duration keep, int daily, int weekly) {
     Surplus surplusOf(ArchiveListing listing, long nowMillis, Duration every) {
         var checked = listing.checked();
         if (checked.isEmpty()) return new Surplus(null, List.of(), List.of());
-        var dates = checked.stream().map(FullBackup::millis).toList();
+        var dates = new ArrayList<>(checked.stream().map(FullBackup::millis).toList());
         var ages = BackupAges.of(dates, nowMillis, every.toMillis());
         int base = 0;
         while (base + 1 < checked.size() && ages[base + 1] >= keep.toMillis())
             base++;
+        // Days and weeks are too coarse to show a jump, so recent dates count only as far as the ages confirm.
+        long today = Math.min(nowMillis, dates.get(base) + ages[base]);
+        for (int i = base + 1; i < dates.size(); i++)
+            dates.set(i, Math.min(dates.get(i), dates.get(base) + ages[base] - ages[i]));
         var kept = firstOfLast(daily, dates.stream().map(RetentionRule::dayOf).toList(),
-                dayOf(nowMillis), Math.ceilDiv(every.toMillis(), DAY_MILLIS));
+                dayOf(today), Math.ceilDiv(every.toMillis(), DAY_MILLIS));
         kept.or(firstOfLast(weekly, dates.stream().map(RetentionRule::weekOf).toList(),
-                weekOf(nowMillis), Math.ceilDiv(every.toMillis(), 7 * DAY_MILLIS)));
+                weekOf(today), Math.ceilDiv(every.toMillis(), 7 * DAY_MILLIS)));
         var backups = new ArrayList<FullBackup>();
         for (int i = 0; i < base; i++) {
             if (!kept.get(i)) backups.add(checked.get(i));

@@ -51,6 +51,16 @@ class MomentSearchTest {
         return placesOf(millis).stream().map(Place::index).toList();
     }
 
+    @Test
+    void partOfAnIdleNodeThatStopsDoesNotShortenTheArchive() throws IOException {
+        upload(START + MINUTE);
+        dates.addAll(List.of(0L, 0L));
+        parts.add(new LogPart(2, 2, START + 5 * HOUR, 0));
+        parts.add(new LogPart(3, 3, START + MINUTE, 0));
+
+        assertEquals(List.of(true), placesOf(START + HOUR).stream().map(Place::isExact).toList());
+    }
+
     /// Entry N is truly written at minute N, and the clock is wrong for some stretches.
     @Test
     void trueTimeIsFoundOrAmbiguous_wheneverTheClockWasRightAtIt() throws IOException {

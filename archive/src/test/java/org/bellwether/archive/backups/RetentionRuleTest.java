@@ -79,6 +79,22 @@ class RetentionRuleTest {
     }
 
     @Test
+    void aBriefJumpOfTwoWeeksDeletesNoWeeklyBackup() {
+        every = Duration.ofDays(1);
+        var rule = new RetentionRule(Duration.ofDays(2), 0, 4);
+        for (long day = 0; day <= 40; day++) {
+            backups.add(new FullBackup(day, START + day * 24 * HOUR, 0, 0));
+            thinOut(rule, START + day * 24 * HOUR);
+        }
+        var good = List.copyOf(backups);
+
+        backups.add(new FullBackup(41, START + 54 * 24 * HOUR, 0, 0));
+        thinOut(rule, START + 54 * 24 * HOUR);
+
+        assertTrue(backups.containsAll(good), backups::toString);
+    }
+
+    @Test
     void aClockThatJumpsAheadDeletesNoHistory() {
         every = Duration.ofHours(6);
         var rule = new RetentionRule(Duration.ofDays(2), 0, 0);

@@ -194,7 +194,8 @@ public final class ArchiveListing {
             var spans = new ArrayList<>(List.of(Span.at(checked.get(i++).end())));
             while (i < checked.size() && checked.get(i).index() <= chain.lastIndex())
                 ends.add(checked.get(i++).end());
-            ends.sort(Comparator.comparingLong(ArchiveEnd::index));
+            ends.sort(Comparator.comparingLong(ArchiveEnd::index)
+                    .thenComparingLong(ArchiveEnd::millis));
             for (var next : ends) {
                 spans.add(Dates.goesBack(spans.getLast().untilMillis(), next.millis())
                         ? Span.at(next)
