@@ -107,7 +107,7 @@ class TokenLifetimeTest {
         pass(25);
         for (var node : cluster.nodes.nodes())
             assertFalse(isAccepted(node, token));
-        awaitOnAllNodes("an empty note", store -> noteOf(store).isEmpty());
+
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.bellwether.etcd.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bellwether.api.NoteEdit;
 
 /// The renewed tokens of a cluster, as a note with a line `END ID ID …` for each end. It is immutable.
@@ -20,6 +22,7 @@ record TokenNote(Map<String, Long> ends) {
     /// So many IDs, and a line for each hour of a day, fit into [NoteEdit#CHARS_MAX].
     static final int TOKENS_MAX = 1_700;
 
+    private static final int LINES_MAX = 24;
     private static final int ID_BYTES = 6;
 
     /// Returns a short hash. It reveals nothing of the token, and a collision only prolongs a token
@@ -48,11 +51,15 @@ record TokenNote(Map<String, Long> ends) {
         return ends.getOrDefault(id, 0L);
     }
 
-    /// Returns the note without expired tokens, and with those renewals that fit. A token that is
-    /// noted keeps its place.
+    /// Returns the note with those renewals that fit. A token that is noted keeps its place. Expired
+    /// ones go only when space is short, because the date may be wrong for a moment.
     TokenNote with(Map<String, Long> renewals, long nowMillis) {
         var next = new HashMap<>(ends);
-        next.values().removeIf(end -> end <= nowMillis);
+        long lines = Stream.concat(ends.values().stream(), renewals.values().stream()).distinct()
+                .count();
+        if (!renewals.isEmpty()
+                && (ends.size() + renewals.size() > TOKENS_MAX || lines > LINES_MAX))
+            next.values().removeIf(end -> end <= nowMillis);
         renewals.forEach((id, end) -> {
             if (next.size() < TOKENS_MAX || next.containsKey(id)) next.merge(id, end, Math::max);
         });

@@ -74,10 +74,10 @@ final class TokenRenewals {
         return note;
     }
 
-    /// Writes the renewals to the note, and drops its expired tokens. Called regularly, which also
+    /// Writes the renewals to the note. Called regularly, which also
     /// repeats a write that has failed or has lost to that of another node.
     void save() {
-        if (isWriting || (unsaved.isEmpty() && note().ends().isEmpty())) return;
+        if (isWriting || unsaved.isEmpty()) return;
         long now = store.clusterMillis();
         // A node that is out of touch may have a wrong time.
         if (Math.abs(now - triedMillis) < SAVE_INTERVAL.toMillis()

@@ -30,4 +30,13 @@ class TokenNoteTest {
         assertEquals(0, full.with(more, NOW).endOf("another"));
         assertEquals(later, full.with(more, NOW + 2 * HOUR).endOf("another"));
     }
+
+    @Test
+    void aDateThatIsBrieflyAheadDropsNoToken() {
+        var note = TokenNote.parse("").with(Map.of("steady", NOW + HOUR), NOW);
+
+        var later = note.with(Map.of("other", NOW + 100 * HOUR), NOW + 90 * HOUR);
+
+        assertEquals(NOW + HOUR, later.endOf("steady"));
+    }
 }
