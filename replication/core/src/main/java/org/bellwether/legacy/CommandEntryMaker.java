@@ -76,6 +76,8 @@ final class CommandEntryMaker implements EntryMaker {
     }
 
     private void append(AppendTurn turn, Stamp stamp, List<PendingWrite> writes) {
+        // The work of commands is unknown until they are applied.
+        leading.expiryPace().wrote(0);
         var payloads = new ArrayList<byte[]>();
         for (int start = 0, end; start < writes.size(); start = end) {
             int entry = turn.placementOf(writes.get(start)).entry();

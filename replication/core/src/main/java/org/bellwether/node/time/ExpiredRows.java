@@ -20,7 +20,7 @@ import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 
 /// The leader appends an entry when keys expire, so that they are absent on time even without writes. That
-/// entry names the keys whose rows go, at most [Limits#DUE_KEYS_MAX]. If very many keys expire together, all
+/// entry names the keys whose rows go. If very many keys expire together, all
 /// are absent at once, and their rows go in several entries ([ExpiryPace]). An entry without keys
 /// records a step of the cluster's clocks.
 public final class ExpiredRows {
