@@ -40,7 +40,8 @@ final class TermChanges {
     private @Nullable LeaderTerm leading;
 
     TermChanges(NodeSettings settings, Platform platform, LocalState state, NodeContext context,
-            EventLog events, ClusterTime time, ExpiredRows expired, ClusterMonitor cluster, Writes writes, VoterRules voterRules) {
+            EventLog events, ClusterTime time, ExpiredRows expired, ClusterMonitor cluster,
+            Writes writes, VoterRules voterRules) {
         this.voterRules = voterRules;
         this.settings = settings;
         this.platform = platform;
@@ -80,7 +81,8 @@ final class TermChanges {
                 ? new LeaderTerm(leadership,
                         new MembershipChanges(settings, platform.ids(), state.storage(), context,
                                 events, voterRules, writes::membershipProposed),
-                        new MachineUpgrade(settings.self(), state.machine(), time, context), time, expired)
+                        new MachineUpgrade(settings.self(), state.machine(), time, context), time,
+                        expired)
                 : null;
         writes.leaderChanged(raft, leading);
         cluster.leaderChanged(raft);
