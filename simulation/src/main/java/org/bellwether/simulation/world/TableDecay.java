@@ -57,7 +57,7 @@ public final class TableDecay {
         int at = chance.between(2 * Integer.BYTES, intact.length - 1);
         var damaged = Arrays.copyOf(intact, chance.percent(30) ? at : intact.length);
         if (at < damaged.length) damaged[at] ^= (byte) (1 << chance.below(Byte.SIZE));
-        intactFile = intact;
+        if (!Arrays.equals(intact, damagedFile)) intactFile = intact;
         damagedFile = damaged;
         files.put(FILE, damaged);
         disk.restore(files);
