@@ -106,8 +106,8 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
     /// Half of the processes run nearly all work on collections off the loop, and send writes of some
     /// hundred bytes in pieces, so checksums compare both ways. Slices end by their rows, because the
     /// real clock would make a run depend on more than its seed.
-    static Slicing slicing(Chance chance) {
-        return chance.percent(50)
+    static Slicing slicing(Chance chance, @Nullable Scenario scenario) {
+        return chance.percent(50) || scenario != null && scenario.has(Option.DEFAULT_SETTINGS)
                 ? new Slicing(Limits.TURN_CALL_STEPS, 1_000, Duration.ofMinutes(1), 16 * KIB)
                 : new Slicing(150, 3, Duration.ofMinutes(1), 96);
     }

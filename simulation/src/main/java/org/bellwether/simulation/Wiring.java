@@ -152,7 +152,7 @@ public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQ
     @Override
     public ReplaceableParts newParts(Chance chance) {
         return new ReplaceableParts(raftFactory, checksumQuorums.get(), leases.get(), orders.get(),
-                safeguards.get(), redelivery, voters, SimulationPlan.slicing(chance),
+                safeguards.get(), redelivery, voters, SimulationPlan.slicing(chance, scenario),
                 stopNode -> new InvariantChecks(!blind, stopNode));
     }
 

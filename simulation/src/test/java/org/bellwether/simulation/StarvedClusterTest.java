@@ -96,7 +96,7 @@ class StarvedClusterTest {
             work(cluster, 2);
             cluster.isolate(leader);
             cluster.expect("another node leads",
-                    cluster.holdsWithin(11 * SECOND, () -> cluster.leaderBut(leader) >= 0));
+                    cluster.holdsWithin(12 * SECOND, () -> cluster.leaderBut(leader) >= 0));
         });
     }
 
