@@ -168,7 +168,7 @@ class FolderCheckTest {
     private static void startAndStop(Path folder) throws Exception {
         try (var open = NodeFolder.open(new ServerConfig(folder, null, null, false)
                 .withStorage(StorageKind.MEMORY))) {
-            open.writeTablesOwner();
+            open.repairSmallFiles();
         }
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Durations end by the time that has passed, and dates by the wall clock of the leader.
+/// Durations end by the time that has passed, and dates by the voters' wall clocks.
 class ExpiryTest {
     private static final Bytes KEY = Bytes.utf8("key");
 
@@ -198,11 +198,13 @@ class ExpiryTest {
                     new Expiry.At(now + 2 * hour.toMillis()), false)));
             put(cluster.leader(), Bytes.utf8("duration"), Duration.ofMinutes(1));
             cluster.moveWallClock(hour);
+            awaitDate(cluster);
             awaitSearch(cluster);
             assertTrue(exists(cluster.leader()));
             cluster.moveWallClock(hour);
             Await.eagerly("expiry of the date", () -> cluster.leader().metadata().keys() == 1);
             cluster.moveWallClock(hour.multipliedBy(-2));
+            awaitDate(cluster);
             awaitSearch(cluster);
             assertTrue(!exists(cluster.leader()), "what has expired stays gone");
             result(write(cluster.replica(), new Command.Put(KEY, KEY, Condition.ALWAYS,
@@ -210,6 +212,13 @@ class ExpiryTest {
             assertTrue(exists(cluster.leader()),
                     "a new date counts by the clock that was set back");
         }
+    }
+
+    /// The leader must first read the clock of another voter.
+    private static void awaitDate(LocalCluster cluster) {
+        Await.eagerly("the new date", () -> Math.abs(cluster.wallMillis()
+                - cluster.leader().metadata().stamp().dateMillis()) < Duration.ofMinutes(10)
+                        .toMillis());
     }
 
     @Test

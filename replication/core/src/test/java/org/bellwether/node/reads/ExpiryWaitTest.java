@@ -46,7 +46,8 @@ class ExpiryWaitTest {
     @Test
     void aReadThatKeepsFindingNewerExpiredValuesEnds() {
         int attempts = 0;
-        for (long now = 5_000; wait.continues(now - 500, now, now - 600, attempts, now); now += 100)
+        for (long now = 5_000; wait.continues(now - 500, now, now - 600, attempts,
+                25L * attempts); now += 100)
             assertTrue(++attempts <= 250);
         assertEquals(250, attempts);
     }
