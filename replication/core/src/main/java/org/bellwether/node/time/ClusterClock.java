@@ -44,7 +44,8 @@ final class ClusterClock {
     private long readNanos;
     /// Whether [#elapsed] has come from a leader since the start.
     private boolean isRunning;
-    private boolean isConfirmed;
+    /// A new cluster has had no downtime that its date could lack.
+    private boolean isConfirmed = true;
     private @Nullable Gap gap;
 
     /// The elapsed time at a moment of the monotonic clock. In nanoseconds it could overflow.
@@ -87,7 +88,7 @@ final class ClusterClock {
         if (stamp.equals(Stamp.NONE)) return;
         var limit = gap != null ? gap.limit : isRunning ? elapsed : null;
         gap = stamp.hasDate() && !stamp.doubt().isUnconfirmed() ? new Gap(limit) : null;
-        isConfirmed = false;
+        isConfirmed = !stamp.hasDate();
         logged = stamp;
         set(stamp.elapsedMillis(), nowNanos);
     }

@@ -66,6 +66,12 @@ class ClusterClockTest {
     }
 
     @Test
+    void firstDateOfAClusterNeedsNoConfirmation() {
+        clock.applied(logged, nanos);
+        assertEquals(new Stamp(START, START), log(0));
+    }
+
+    @Test
     void dateFollowsTheMajorityAndElapsedTimeDoesNot() {
         restartAfter(0);
         log(0, 0, 0);
