@@ -47,6 +47,7 @@ class DamagedLeaderTest {
                         cluster.holdsWithin(seconds * SECOND, cluster.node(healthy)::leads));
                 cluster.expect("no other node has led", cluster.raft(healthy).term() == term + 2);
                 cluster.write(healthy, new Command.Put(KEY, KEY));
+                cluster.await("the damaged node follows", () -> !cluster.node(damaged).leads());
             }
         });
     }
