@@ -256,7 +256,8 @@ class ArchitectureTest {
                     .outside(JDK, SLF4J),
             module("legacy")
                     .uses("api", "log", "machine", "machine.call", "machine.keyspace",
-                            "machine.rows", "machine.tree", "node.context", "node.membership",
+                            "machine.rows", "machine.tree", "node.time", "node.context",
+                            "node.membership",
                             "node.requests", "node.writes", "raft", "request", "storage")
                     .outside(JDK),
             module("archive.resp")
