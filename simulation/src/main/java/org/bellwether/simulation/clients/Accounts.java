@@ -323,8 +323,8 @@ public final class Accounts {
         boolean wasGone = invariants.tables().isGone(key);
         long earliest = wallClocks.earliestMillis();
         long jumps = clockJumps();
-        boolean wasConfirmed = wallClocks.wereSteady()
-                && world.counts().get(FaultCounts.Kind.UNCONFIRMED_DATES) == 0;
+        boolean wereSteady = wallClocks.wereSteady();
+
         write(new Command.Put(key, key, Condition.EXISTS, Expiry.KEEP, false), outcome -> {
             if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
                 world.counts().count(FaultCounts.Kind.DATES_PASSED);
@@ -335,7 +335,9 @@ public final class Accounts {
             }
             if (outcome instanceof Outcome.Applied) {
                 if (wasGone) world.violated(key + " is there, although it had expired");
-                if (jumps == clockJumps() && wasConfirmed
+                // A date that no majority has confirmed may lack downtime.
+                boolean isConfirmed = world.counts().get(FaultCounts.Kind.UNCONFIRMED_DATES) == 0;
+                if (jumps == clockJumps() && wereSteady && isConfirmed
                         && earliest > date + DATE_LAG_MILLIS_MAX
                                 + wallClocks.monotonicErrorMillis())
                     world.violated(key + " is there " + (earliest - date) + " ms after its date");
