@@ -18,7 +18,7 @@ public final class LoginTokens {
 
     private LoginTokens() {}
 
-    /// What a token says about itself, before its signature is checked.
+    /// The fields of a token, before its signature is checked.
     public record Claim(String user, long endMillis, boolean isRenewable) {}
 
     /// @param secret the hash of the user's password; empty for a node
