@@ -129,6 +129,11 @@ class SimulationTest {
     }
 
     @Test
+    void aStepOfAllClocksIsNoDowntime_alsoBeforeTheFirstHeartbeat() {
+        ScenarioRuns.assertRealCodePasses(TimeScenarios.EARLY_STEP);
+    }
+
+    @Test
     void aWrongClockIsOutvotedAndReported() {
         ScenarioRuns.assertRealCodePasses(TimeScenarios.FAST_LEADER);
     }

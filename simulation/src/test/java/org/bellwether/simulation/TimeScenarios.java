@@ -37,6 +37,11 @@ final class TimeScenarios {
     static final Scenario TTL_BEFORE_AGREEMENT = Scenario.of("TTL before the agreement",
             cluster -> agreeLate(cluster, true));
 
+    /// All clocks step ahead in the first moments of a cluster, and its leader is cut off.
+    static final Scenario EARLY_STEP = Scenario
+            .of("step of all clocks before the first heartbeat", TimeScenarios::stepEarly)
+            .with(Scenario.Option.DEFAULT_SETTINGS).with(Scenario.Option.LATE_CLIENTS);
+
     /// The leader's clock is a day ahead for a while.
     static final Scenario FAST_LEADER = Scenario.of("leader with a fast clock",
             TimeScenarios::leadWithFastClock);
@@ -129,6 +134,22 @@ final class TimeScenarios {
         // A run ends when no key has a TTL.
         for (var key : List.of(KEY, later))
             cluster.write(cluster.awaitLeader(), new Command.Put(key, key));
+    }
+
+    private static void stepEarly(ScriptedCluster cluster) {
+        int old = cluster.awaitLeader();
+        cluster.write(old, new Command.Put(KEY, KEY, Expiry.after(Duration.ofHours(1))));
+        cluster.nodes.forEach(node -> node.setWallClock(Duration.ofDays(1).toMillis()));
+        // The followers apply this entry after their election, when they have read the new clocks.
+        cluster.drop((_, to, _) -> to == old);
+        var _ = cluster.send(old, new Command.Put(Bytes.utf8("last"), KEY));
+        cluster.pass(2 * World.MILLI);
+        cluster.isolate(old);
+        cluster.pass(3 * World.SECOND);
+        if (cluster.invariants.tables().isGone(KEY))
+            cluster.world.violated("a step of running clocks has counted as downtime");
+        cluster.heal();
+        cluster.write(cluster.awaitLeader(), new Command.Put(KEY, KEY));
     }
 
     private static void leadWithFastClock(ScriptedCluster cluster) {

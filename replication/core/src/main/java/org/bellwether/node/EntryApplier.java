@@ -253,6 +253,9 @@ final class EntryApplier {
         writes.applied(entry);
         time.applied(entry);
         maintenance.applied(entry);
+        var raft = context.raft();
+        if (raft != null && time.takeFirstReport(raft))
+            cluster.broadcastStatus(raft, time.elapsedMillis(), loop.nanoTime());
         if (machine.isSettling()) scheduleTurn();
         return true;
     }

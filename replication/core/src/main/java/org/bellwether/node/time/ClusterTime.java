@@ -35,6 +35,8 @@ public final class ClusterTime {
     private long lastAppliedTerm;
     /// The last term whose leader's time this node knows.
     private long knownTerm = -1;
+    /// Whether this process has heard a leader's time, or has told its own.
+    private boolean hasSharedTime;
     private Stamp logged = Stamp.NONE;
     /// Counted since the last entry of another leader, and not reported yet.
     private long downtimeMillis;
@@ -94,6 +96,7 @@ public final class ClusterTime {
                 && status.elapsedMillis() > 0) {
             clock.heard(status.elapsedMillis(), loop.nanoTime());
             knownTerm = raft.term();
+            hasSharedTime = true;
             downtimeMillis = 0;
         }
     }
@@ -121,6 +124,15 @@ public final class ClusterTime {
     public long elapsedMillis() {
         var now = stamp();
         return now.hasDate() ? now.elapsedMillis() : 0;
+    }
+
+    /// Returns true once, when the first leader since the start has a time to tell. That cannot
+    /// wait for a heartbeat: a follower that has never heard a leader's time would take a step of
+    /// all wall clocks for downtime.
+    public boolean takeFirstReport(Raft raft) {
+        if (hasSharedTime || !raft.leads() || !isSet(raft) || !logged.hasDate()) return false;
+        hasSharedTime = true;
+        return true;
     }
 
     /// Whether this leader's clock is set by the last entry of the leader before. Without that the clock may be
