@@ -69,15 +69,14 @@ record LoadReports(LoadHistory history, RespNode redis, Map<String, ClientPort<?
     }
 
     private List<JsonObject> clients() {
-        long now = System.nanoTime();
         return redis.connections().stream().limit(CLIENTS_MAX).map(connection -> {
             var session = connection.session();
             return new JsonObject().with("address", ClientLine.remote(session))
                     .with("name", session.client().name()).with("user", session.auth().user())
                     .with("library", session.client().library())
                     .with("command", session.client().lastCommand())
-                    .with("age_ms", 1_000 * session.ageSeconds(now))
-                    .with("idle_ms", 1_000 * connection.idleSeconds(now));
+                    .with("age_ms", 1_000 * session.ageSeconds())
+                    .with("idle_ms", 1_000 * connection.idleSeconds());
         }).toList();
     }
 }

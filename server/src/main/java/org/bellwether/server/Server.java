@@ -2,6 +2,7 @@ package org.bellwether.server;
 
 import io.netty.channel.IoEventLoop;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -169,7 +170,8 @@ public final class Server implements AutoCloseable {
         frontEnds.add("http", folder.http().port() == 0 ? null : folder.http(), http);
         var scripts = new RespScripts(store, security, config.maintenance().scriptTime());
         node.runScripts(scripts);
-        this.respBackend = new RespBackend(new RespNode(store, store, store, loop), scripts);
+        this.respBackend = new RespBackend(new RespNode(store, store, store, loop,
+                new SplittableRandom(new SecureRandom().nextLong())), scripts);
         scripts.drawOn(node.memory());
         node.onTick(_ -> respBackend.node().onTick());
         respBackend.node().drawOn(node.memory());
@@ -185,7 +187,7 @@ public final class Server implements AutoCloseable {
             frontEnds.add(port.protocol(), port.address(), port.factory().apply(host));
         var ports = frontEnds.ports();
         var descriptors = ClientDescriptors.ofProcess();
-        var memory = new ClientMemory(node.memory());
+        var memory = new ClientMemory(node.memory(), loop.ticker());
         ports.values().forEach(port -> port.share(descriptors, memory));
         node.waitForClientsIf(memory::areClientsBehind);
         node.reportWaitingClientsIf(() -> respBackend.node().statistics().waiting().count() > 0);

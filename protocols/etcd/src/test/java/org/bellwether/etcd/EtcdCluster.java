@@ -1,5 +1,6 @@
 package org.bellwether.etcd;
 
+import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ public final class EtcdCluster implements AutoCloseable {
         var port = EtcdPort.at(anyPort, null, List.of()).factory().apply(new FrontEnd.Host(
                 node.node.store(), loops.next(), security, new NodeTls(node.self.id(), List.of())));
         port.clientPort().share(ClientDescriptors.ofProcess(),
-                new ClientMemory(clientBytesMax, List.of()));
+                new ClientMemory(clientBytesMax, List.of(), Ticker.systemTicker()));
         ports.add(port);
         gateways.put(node, new Gateway(port.bind(anyPort, loops.openSockets(0))));
     }

@@ -81,7 +81,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     /// No request is accepted after those in the queues.
     private boolean draining;
-    private final GracefulClose closing = new GracefulClose();
+    private final GracefulClose closing = new GracefulClose(System::nanoTime);
     private final UnreadReplies unreadReplies;
     /// When the connection last became writable, or stopped being writable.
     private long lastWritableNanos = System.nanoTime();

@@ -147,7 +147,8 @@ public final class HttpServer implements FrontEnd {
         this.loop = loop;
         this.timeouts = bounds.timeouts();
         this.limits = store.limits();
-        this.port = new ClientPort<>("HTTP clients", limits.httpConnectionsMax(), memoryBytesMax);
+        this.port = new ClientPort<>("HTTP clients", limits.httpConnectionsMax(), memoryBytesMax,
+                loop.ticker());
         // With a small heap, each connection holds less, so that the others have their share.
         this.pipelineBytesMax = (int) Math.min(Limits.HTTP_PIPELINE_BYTES_MAX, memoryBytesMax / 64);
         this.unsentBytesMax = (int) Math.min(Limits.HTTP_UNSENT_BYTES_MAX, memoryBytesMax / 64);

@@ -3,6 +3,7 @@ package org.bellwether.resp;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -57,7 +58,7 @@ public final class RespServer implements FrontEnd {
         this(backend, version, config, RespBounds.of(backend.node().store().limits()));
     }
 
-    RespServer(RespBackend backend, String version, RespConfig config, RespBounds bounds) {
+    public RespServer(RespBackend backend, String version, RespConfig config, RespBounds bounds) {
         this.loop = backend.node().loop();
         this.state = new RespPortState(backend.node(),
                 new RespPortState.Setup(version, config, bounds,
@@ -83,13 +84,23 @@ public final class RespServer implements FrontEnd {
             state.clientPort().bind(new Address(host.getHostAddress(), bound.port()),
                     newBootstrap(sockets));
         }
+        start();
+        return bound;
+    }
+
+    /// Starts the timers of the port. Only a caller with sockets of its own must call this.
+    public void start() {
         timer = loop.scheduleAtFixedRate(state::onSecond, 0, 1, TimeUnit.SECONDS);
         loop.execute(() -> {
             state.node().messages().listen(state.channels());
             state.node().addTickListener(this::checkNode);
             checkNode();
         });
-        return bound;
+    }
+
+    /// Returns the last handler for a new socket. Called on the node's loop.
+    public ChannelInboundHandler newConnection() {
+        return new RespConnection(state);
     }
 
     private ServerBootstrap newBootstrap(Sockets sockets) {
@@ -104,7 +115,7 @@ public final class RespServer implements FrontEnd {
                         if (tls != null) TlsDetector.addTo(channel, tls, refusal);
                         sockets.loops().addConnection(channel,
                                 () -> new AheadParser(state.requestLimits(true)),
-                                () -> new RespConnection(state));
+                                RespServer.this::newConnection);
                     }
                 });
     }

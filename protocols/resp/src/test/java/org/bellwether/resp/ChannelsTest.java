@@ -202,7 +202,8 @@ class ChannelsTest {
         var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(),
                 usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(), 32 << 20,
-                usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout());
+                usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout(),
+                usual.timeout());
         try (var small = new FakeNode(RespConfig.DEFAULT, bounds); var client = small.connect()) {
             assertTrue(client.call(names).toString().startsWith(NO_MEMORY));
             assertEquals(List.of(), client.say("PUBSUB CHANNELS"));

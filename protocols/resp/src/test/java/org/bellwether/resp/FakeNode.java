@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -124,7 +125,8 @@ public final class FakeNode implements AutoCloseable {
         security = new ClusterSecurity(loop, SecurityRecord.NONE, dir);
         var scripts = new RespScripts(store, security);
         store.programs = scripts;
-        var backend = new RespBackend(new RespNode(store, store, store, loop), scripts);
+        var backend = new RespBackend(
+                new RespNode(store, store, store, loop, new SplittableRandom()), scripts);
         server = new RespServer(backend, "test",
                 setup.config(), setup.bounds());
         loop.execute(backend::start);

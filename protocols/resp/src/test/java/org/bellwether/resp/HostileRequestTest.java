@@ -130,7 +130,7 @@ class HostileRequestTest {
         var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(),
                 usual.pipelineBytes(), usual.startedBytes(), usual.readsMax(),
                 usual.unsentBytesMax(), usual.heldBytesMax(), usual.trackedBytesMax(),
-                usual.silence(), usual.linger(), Duration.ofMillis(100));
+                usual.silence(), usual.linger(), Duration.ofMillis(100), usual.timeout());
         try (var node = new FakeNode(ASKS_FOR_PASSWORD, bounds);
                 var known = node.connect();
                 var stranger = node.connect()) {

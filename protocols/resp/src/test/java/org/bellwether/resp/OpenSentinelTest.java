@@ -134,7 +134,7 @@ class OpenSentinelTest {
         var twoClients = new RespBounds(2, usual.pipelineMax(), usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(),
                 usual.heldBytesMax(), usual.trackedBytesMax(), usual.silence(), usual.linger(),
-                Duration.ofSeconds(2));
+                Duration.ofSeconds(2), usual.timeout());
         try (var small = new FakeNode(OPEN, twoClients); var client = small.connect()) {
             client.say(QUESTION + "mymaster");
             try (var silent = small.connect()) {

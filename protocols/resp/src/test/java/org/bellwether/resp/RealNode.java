@@ -97,7 +97,9 @@ public final class RealNode implements AutoCloseable {
         var scripts = new RespScripts(node.store(), ClusterSecurity.alwaysOpen(eventLoop));
         node.runScripts(scripts);
         var backend = new RespBackend(
-                new RespNode(node.store(), node.store(), node.store(), eventLoop), scripts);
+                new RespNode(node.store(), node.store(), node.store(), eventLoop,
+                        new SplittableRandom()),
+                scripts);
         node.onTick(_ -> backend.node().onTick());
         backend.node().setRedelivery(node.redelivery());
         backend.node().setExports(new Exports(loop, node.store()::watchTables));

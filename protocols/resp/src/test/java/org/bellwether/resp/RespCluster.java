@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.bellwether.api.Address;
@@ -74,7 +75,8 @@ final class RespCluster implements AutoCloseable {
     private RespServer startServer(RunningNode node) {
         var store = node.node.store();
         var scripts = new RespScripts(store, security);
-        var backend = new RespBackend(new RespNode(store, store, store, loops.next()), scripts);
+        var backend = new RespBackend(
+                new RespNode(store, store, store, loops.next(), new SplittableRandom()), scripts);
         backend.node().setRedelivery(node.node.redelivery());
         var server = new RespServer(backend, "test", RespConfig.DEFAULT);
         server.state().secure(security, _ -> false);

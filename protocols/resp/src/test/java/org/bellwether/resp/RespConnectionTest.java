@@ -40,7 +40,7 @@ class RespConnectionTest {
         return new RespBounds(connections, pipeline, usual.pipelineBytes(), usual.startedBytes(),
                 usual.readsMax(), unsent, usual.heldBytesMax(), usual.trackedBytesMax(), silence,
                 usual.linger(),
-                usual.authTimeout());
+                usual.authTimeout(), usual.timeout());
     }
 
     @Test
@@ -278,7 +278,7 @@ class RespConnectionTest {
         var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(),
                 usual.pipelineBytes(), usual.startedBytes(), usual.readsMax(),
                 usual.unsentBytesMax(), usual.heldBytesMax(), usual.trackedBytesMax(),
-                usual.silence(), Duration.ofMillis(500), usual.authTimeout());
+                usual.silence(), Duration.ofMillis(500), usual.authTimeout(), usual.timeout());
         try (var node = new FakeNode(RespConfig.DEFAULT, bounds); var client = node.connect()) {
             client.raw("*1\r\n!\r\n");
             long start = System.nanoTime();

@@ -40,7 +40,8 @@ class RespMemoryTest {
         var usual = FakeNode.BOUNDS;
         return new RespBounds(usual.connectionsMax(), usual.pipelineMax(), usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(), bytes,
-                usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout());
+                usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout(),
+                usual.timeout());
     }
 
     /// Each command can return 1 MiB, which is held until the reply is written.
@@ -298,7 +299,8 @@ class RespMemoryTest {
         long most = 32 << 20;
         var small = new RespBounds(usual.connectionsMax(), usual.pipelineMax(), (int) most / 64,
                 usual.startedBytes(), usual.readsMax(), (int) most / 32, most,
-                usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout());
+                usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout(),
+                usual.timeout());
         int count = 12;
         var pipeline = RespClient.request("GETSET", "k", "v".repeat(1 << 20)).repeat(count);
         var clients = new ArrayList<Future<Integer>>();

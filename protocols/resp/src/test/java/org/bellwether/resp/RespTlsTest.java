@@ -42,7 +42,7 @@ class RespTlsTest {
         var node = new FakeNode(RespConfig.DEFAULT, new RespBounds(usual.connectionsMax(),
                 usual.pipelineMax(), usual.pipelineBytes(), usual.startedBytes(), usual.readsMax(),
                 UNSENT_BYTES_MAX, usual.heldBytesMax(), usual.trackedBytesMax(), usual.silence(),
-                usual.linger(), authTimeout));
+                usual.linger(), authTimeout, usual.timeout()));
         node.set(settings);
         node.renewCertificate(settings);
         return node;

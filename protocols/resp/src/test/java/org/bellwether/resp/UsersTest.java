@@ -217,7 +217,7 @@ class UsersTest extends FakeNodeFixture {
         var bounds = new RespBounds(2, usual.pipelineMax(), usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(),
                 usual.heldBytesMax(), usual.trackedBytesMax(), usual.silence(), usual.linger(),
-                usual.authTimeout());
+                usual.authTimeout(), usual.timeout());
         try (var small = new FakeNode(RespConfig.DEFAULT, bounds)) {
             small.set(with(ANNE));
             try (var first = connect(small, "anne"); var stranger = small.connect()) {

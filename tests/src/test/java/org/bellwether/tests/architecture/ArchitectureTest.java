@@ -25,10 +25,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.frontend.connections.RateLimitedLogger;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -341,7 +343,7 @@ class ArchitectureTest {
                     "archive.exporting"),
             respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J, NETTY),
             respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
-                    "resp.protocol", "frontend.security", "fields"),
+                    "resp.protocol", "frontend.security", "fields").outside(NETTY),
             respPart("resp.permissions").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
             respPart("resp.connection").uses("jobs").uses("resp.session", "resp.config")
@@ -707,6 +709,21 @@ class ArchitectureTest {
                         || call.getTargetOwner().isEquivalentTo(java.util.UUID.class)
                                 && call.getName().equals("randomUUID")))
                 .check(OURS);
+    }
+
+    /// The simulation runs these packages on its own clock, and a seed must repeat its run.
+    @Test
+    void connectionsTakeTimeAndRandomnessFromTheirNode() {
+        var simulated = noClasses().that(resideInAnyPackage(ROOT + ".frontend.connections",
+                ROOT + ".resp.connection", ROOT + ".resp.session", ROOT + ".resp.cluster",
+                ROOT + ".resp.nodes", ROOT + ".resp.pubsub")
+                .and(named(RateLimitedLogger.class).negate()));
+        simulated.should().accessTargetWhere(describe("is the system's clock",
+                access -> access.getTargetOwner().isEquivalentTo(System.class)
+                        && access.getName().equals("nanoTime")))
+                .check(OURS);
+        noClasses().that().resideInAPackage(ROOT + ".resp.connection").should()
+                .dependOnClassesThat(named(ThreadLocalRandom.class)).check(OURS);
     }
 
     /// The iteration order of immutable sets and maps differs between two runs of the same program.

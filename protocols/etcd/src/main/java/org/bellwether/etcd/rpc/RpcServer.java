@@ -52,7 +52,8 @@ public final class RpcServer implements FrontEnd {
         this.routes = routes;
         this.tls = new TlsProfile(PROTOCOLS, clientAuthorities);
         this.port = new ClientPort<>("etcd clients", host.store().limits().httpConnectionsMax(),
-                Math.min(Limits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes()));
+                Math.min(Limits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes()),
+                host.loop().ticker());
         this.writes = new WriteQueue(host.store(), host.loop(), port.memory());
         this.tokens = new TokenRenewals(host.store(), host.security());
         port.requireLoginIf(host.security()::requiresLogin);

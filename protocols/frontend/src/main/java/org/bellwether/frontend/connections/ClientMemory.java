@@ -1,5 +1,6 @@
 package org.bellwether.frontend.connections;
 
+import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -30,11 +31,12 @@ public final class ClientMemory {
     private static final long SHORTAGE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
     private final long bytesMax;
+    private final Ticker clock;
     private final List<Iterable<? extends Client>> clientsByPort = new ArrayList<>();
     private final ReadPermit turns = new ReadPermit();
     private final ReadPermit streamTurns = new ReadPermit();
     private long bytes;
-    private long recountedNanos = System.nanoTime();
+    private long recountedNanos;
     /// Since when less than a quarter of the memory is free; null if more is.
     private @Nullable Long shortSinceNanos;
 
@@ -67,14 +69,18 @@ public final class ClientMemory {
     /// Creates a group that no budget of a node limits.
     ///
     /// @param clients a live view of the open connections
-    public ClientMemory(long bytesMax, Iterable<? extends Client> clients) {
+    public ClientMemory(long bytesMax, Iterable<? extends Client> clients, Ticker clock) {
         this.bytesMax = bytesMax;
+        this.clock = clock;
+        this.recountedNanos = clock.nanoTime();
         this.pool = new MemoryPool(new MemoryAccount(MemoryBudget.of(Long.MAX_VALUE / 2, 0)));
         clientsByPort.add(clients);
     }
 
     /// Creates the group of all ports, which draws on the account of their node.
-    public ClientMemory(MemoryAccount account) {
+    public ClientMemory(MemoryAccount account, Ticker clock) {
+        this.clock = clock;
+        this.recountedNanos = clock.nanoTime();
         this.bytesMax = account.budget().clientBytes();
         this.pool = new MemoryPool(account);
         account.count(MemoryUse.CLIENTS,
@@ -121,6 +127,10 @@ public final class ClientMemory {
         all.pool.account().countRejection();
     }
 
+    long nowNanos() {
+        return clock.nanoTime();
+    }
+
     MemoryPool pool() {
         return all.pool;
     }
@@ -159,7 +169,7 @@ public final class ClientMemory {
     }
 
     private void recount() {
-        recountedNanos = System.nanoTime();
+        recountedNanos = nowNanos();
         all.clientsByPort.forEach(clients -> clients.forEach(Client::recount));
     }
 
@@ -189,12 +199,12 @@ public final class ClientMemory {
             shortSinceNanos = null;
             return false;
         }
-        if (shortSinceNanos == null) shortSinceNanos = System.nanoTime();
-        return System.nanoTime() - shortSinceNanos < SHORTAGE_NANOS_MAX;
+        if (shortSinceNanos == null) shortSinceNanos = nowNanos();
+        return nowNanos() - shortSinceNanos < SHORTAGE_NANOS_MAX;
     }
 
     private boolean recountIfDue() {
-        if (System.nanoTime() - recountedNanos < RECOUNT_INTERVAL_NANOS) return false;
+        if (nowNanos() - recountedNanos < RECOUNT_INTERVAL_NANOS) return false;
         recount();
         return true;
     }
@@ -214,7 +224,7 @@ public final class ClientMemory {
     boolean mayReadOn(Client client) {
         // Each connection can receive megabytes in one turn of the event loop, before the usual recount.
         client.recount();
-        return !isScarce() || turns.tryTake(client, System.nanoTime());
+        return !isScarce() || turns.tryTake(client, nowNanos());
     }
 
     void endReadOn(Client client) {
@@ -225,7 +235,7 @@ public final class ClientMemory {
     /// Idle clients can keep memory scarce for any time, so streams then [take turns][ReadPermit].
     public boolean maySendLargePiece(Client client) {
         if (!isScarce()) return true;
-        if (!streamTurns.tryTake(client, System.nanoTime())) return false;
+        if (!streamTurns.tryTake(client, nowNanos())) return false;
         // The turn ends as soon as the client has read this piece.
         streamTurns.onRepliesRead(client);
         return true;

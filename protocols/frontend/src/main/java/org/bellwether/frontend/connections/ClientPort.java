@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.DecoderException;
+import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.bellwether.api.Address;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,8 @@ public final class ClientPort<C extends ClientConnection> {
     private final int connectionsMax;
     private ClientDescriptors descriptors = new ClientDescriptors(Integer.MAX_VALUE);
     private final UncountedSockets uncounted = new UncountedSockets();
+    private Consumer<Throwable> bugListener = _ -> {
+    };
     private BooleanSupplier requiresLogin = () -> false;
     private final Set<C> connections = new LinkedHashSet<>();
     private final ClientMemory memory;
@@ -52,11 +56,11 @@ public final class ClientPort<C extends ClientConnection> {
 
     /// @param clients        for messages, such as `HTTP clients`
     /// @param memoryBytesMax limit for the memory of all connections together
-    public ClientPort(String clients, int connectionsMax, long memoryBytesMax) {
+    public ClientPort(String clients, int connectionsMax, long memoryBytesMax, Ticker clock) {
         this.clients = clients;
         this.refusedWrites = new RefusedWrites(clients);
         this.connectionsMax = connectionsMax;
-        this.memory = new ClientMemory(memoryBytesMax, connections);
+        this.memory = new ClientMemory(memoryBytesMax, connections, clock);
     }
 
     /// Limits the connections of this port and of others together, and their memory. Called before [#bind].
@@ -227,7 +231,13 @@ public final class ClientPort<C extends ClientConnection> {
         } else {
             log.error("closing the connection from {} after an error", channel.remoteAddress(),
                     cause);
+            bugListener.accept(cause);
         }
+    }
+
+    /// Sets a listener for the errors of this program that close a connection.
+    public void onBug(Consumer<Throwable> listener) {
+        bugListener = listener;
     }
 
     /// Called periodically, so that many refused connections make one line in the log.

@@ -140,7 +140,7 @@ public final class ClientWrites {
 
     /// Called when the client has closed its side. Its writes are not repeated after a failure.
     public void onInputEnd() {
-        if (inputEndedNanos == null) inputEndedNanos = System.nanoTime();
+        if (inputEndedNanos == null) inputEndedNanos = queue.nowNanos();
     }
 
     /// Called when the connection has closed: the store does not get a write that is held.

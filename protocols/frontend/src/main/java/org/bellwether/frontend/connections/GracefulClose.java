@@ -7,6 +7,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /// Closes a connection so that the client receives the last reply, even if it is still sending.
 ///
@@ -17,10 +18,16 @@ public final class GracefulClose {
     /// A client that is silent for this long has probably ended its series of requests.
     public static final Duration QUIET = Duration.ofMillis(50);
 
+    private final LongSupplier clock;
     private boolean clientMaySend;
     private boolean inputEnded;
     private boolean discardingInput;
     private long startNanos;
+
+    /// @param clock gives the nanoseconds of all times that are passed in
+    public GracefulClose(LongSupplier clock) {
+        this.clock = clock;
+    }
 
     /// The client may be sending when the last reply leaves.
     public void expectInput() {
@@ -63,7 +70,7 @@ public final class GracefulClose {
         if (lastReply.isSuccess() && clientMaySend && !inputEnded
                 && channel instanceof DuplexChannel duplex) {
             discardingInput = true;
-            startNanos = System.nanoTime();
+            startNanos = clock.getAsLong();
             var _ = duplex.shutdownOutput();
             ClientSocket.of(channel).setReading(true);
         } else {
@@ -84,7 +91,7 @@ public final class GracefulClose {
 
     /// Whether input may still arrive behind the last reply, so that a close would reset the connection.
     public boolean isClientSending(long lastInputNanos) {
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         return discardingInput
                 && Math.min(now - startNanos, now - lastInputNanos) < QUIET.toNanos();
     }

@@ -18,7 +18,7 @@ public final class HandshakeAge {
     }
 
     public static void onBegun(Channel channel) {
-        channel.attr(BEGAN_NANOS).set(OptionalLong.of(System.nanoTime()));
+        channel.attr(BEGAN_NANOS).set(OptionalLong.of(channel.eventLoop().ticker().nanoTime()));
     }
 
     /// Returns 0 while the handshake is queued, and the largest value if there is none.

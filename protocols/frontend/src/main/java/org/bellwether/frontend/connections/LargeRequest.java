@@ -85,7 +85,7 @@ public final class LargeRequest {
     /// Keeps the memory until the connection [has sent the reply][ClientQuota#onRepliesWritten].
     public void releaseAfterReply() {
         isInStore = false;
-        heldSinceNanos = System.nanoTime();
+        heldSinceNanos = memory.nowNanos();
         if (quota.isDisconnected())
             release();
         else
@@ -126,13 +126,13 @@ public final class LargeRequest {
         long others = memory.pool().bytes();
         // A single request may exceed the limit of the pool.
         if (others > 0 && others + bytes > memory.poolBytesMax()) return false;
-        if (reservation == null || !reservation.tryTake(bytes, System.nanoTime())) return false;
+        if (reservation == null || !reservation.tryTake(bytes, memory.nowNanos())) return false;
         becomeHolder();
         return true;
     }
 
     private void becomeHolder() {
-        heldSinceNanos = System.nanoTime();
+        heldSinceNanos = memory.nowNanos();
         memory.holders().add(this);
     }
 
@@ -155,7 +155,7 @@ public final class LargeRequest {
     private void checkHoldersLater() {
         ClientSocket.of(connection.channel()).schedule(CHECK_INTERVAL, () -> {
             if (onReserved == null || reservation == null) return;
-            memory.evictOverdue(System.nanoTime());
+            memory.evictOverdue(memory.nowNanos());
             checkHoldersLater();
         });
     }
@@ -180,7 +180,7 @@ public final class LargeRequest {
     }
 
     long recentReplyBytes() {
-        boolean isRecent = System.nanoTime() - heldSinceNanos < REPLY_GRACE_PERIOD.toNanos();
+        boolean isRecent = memory.nowNanos() - heldSinceNanos < REPLY_GRACE_PERIOD.toNanos();
         return holdsWriteReply && isRecent ? bytes : 0;
     }
 }

@@ -64,10 +64,10 @@ public final class PacedExecutor implements Executor {
             if (isEmpty() || !isScheduled.compareAndSet(false, true)) return;
         }
         var _ = loop.schedule(this::runTurn, 0, TimeUnit.NANOSECONDS);
-        long began = System.nanoTime();
+        long began = loop.ticker().nanoTime();
         for (var task = poll(); task != null; task = poll()) {
             task.run();
-            if (System.nanoTime() - began > turnNanos) return;
+            if (loop.ticker().nanoTime() - began > turnNanos) return;
         }
     }
 

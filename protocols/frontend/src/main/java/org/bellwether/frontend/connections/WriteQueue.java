@@ -216,7 +216,7 @@ public final class WriteQueue {
             this.valuesBytes = valuesBytes;
             this.reply = reply;
             this.caller = reply instanceof PatientCaller it ? it : null;
-            this.beganNanos = caller == null ? System.nanoTime() : 0;
+            this.beganNanos = caller == null ? nowNanos() : 0;
         }
 
         void holdObjects(long nowBytes) {
@@ -276,17 +276,21 @@ public final class WriteQueue {
             this.write = write;
             this.command = command;
             this.ack = ack;
-            this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+            this.deadlineNanos = nowNanos() + timeout.toNanos();
         }
 
         Duration timeLeft() {
-            return Duration.ofNanos(deadlineNanos - System.nanoTime());
+            return Duration.ofNanos(deadlineNanos - nowNanos());
         }
 
         boolean mustDrop() {
             return write.client.isClosed()
                     || (!timeLeft().isPositive() && store.stalledNanos() >= write.patienceNanos());
         }
+    }
+
+    long nowNanos() {
+        return loop.ticker().nanoTime();
     }
 
     /// @param more bytes of incomplete large requests; negative for fewer

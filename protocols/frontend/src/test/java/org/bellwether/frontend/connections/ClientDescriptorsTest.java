@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -61,9 +62,9 @@ class ClientDescriptorsTest {
     @Test
     void allPortsTogetherLeaveDescriptorsToTheNode() {
         var descriptors = new ClientDescriptors(256);
-        var http = new ClientPort<Idle>("HTTP clients", 100, 1);
-        var redis = new ClientPort<Idle>("Redis clients", 1_000, 1);
-        var memory = new ClientMemory(1, List.of());
+        var http = new ClientPort<Idle>("HTTP clients", 100, 1, Ticker.systemTicker());
+        var redis = new ClientPort<Idle>("Redis clients", 1_000, 1, Ticker.systemTicker());
+        var memory = new ClientMemory(1, List.of(), Ticker.systemTicker());
         http.share(descriptors, memory);
         redis.share(descriptors, memory);
         assertEquals(100, http.connectionsMax());
@@ -85,7 +86,7 @@ class ClientDescriptorsTest {
 
     @Test
     void clientsWithoutALoginCannotKeepOthersOut() {
-        var port = new ClientPort<Idle>("HTTP clients", 10, 1);
+        var port = new ClientPort<Idle>("HTTP clients", 10, 1, Ticker.systemTicker());
         port.requireLoginIf(() -> true);
         var user = new Idle("127.0.0.2", true);
         var loggingIn = new Idle("127.0.0.3", false);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.util.concurrent.Ticker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -13,13 +14,13 @@ import org.junit.jupiter.api.Timeout;
 /// Two ports of 100 bytes each share 120.
 @Timeout(60)
 class ClientMemoryTest {
-    private final ClientMemory shared = new ClientMemory(120, List.of());
+    private final ClientMemory shared = new ClientMemory(120, List.of(), Ticker.systemTicker());
     private final Port http = new Port();
     private final Port redis = new Port();
 
     private final class Port {
         final List<Connection> connections = new ArrayList<>();
-        final ClientMemory memory = new ClientMemory(100, connections);
+        final ClientMemory memory = new ClientMemory(100, connections, Ticker.systemTicker());
 
         Port() {
             memory.share(shared);

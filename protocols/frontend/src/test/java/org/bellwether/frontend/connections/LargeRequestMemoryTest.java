@@ -11,6 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LargeRequestMemoryTest {
-    private final ClientMemory memory = new ClientMemory(2_000, List.of());
+    private final ClientMemory memory = new ClientMemory(2_000, List.of(), Ticker.systemTicker());
     private final List<String> granted = new ArrayList<>();
 
     private final class Connection implements ClientConnection {
@@ -170,9 +171,9 @@ class LargeRequestMemoryTest {
     void aClientThatKeepsOthersWaitingIsDisconnected() {
         assertTrue(new Connection().reserve("above the limit", 5_000));
         assertFalse(new Connection().reserve("waiting", 100));
-        memory.evictOverdue(System.nanoTime());
+        memory.evictOverdue(memory.nowNanos());
         assertEquals(List.of(), granted);
-        memory.evictOverdue(System.nanoTime() + Duration.ofSeconds(61).toNanos());
+        memory.evictOverdue(memory.nowNanos() + Duration.ofSeconds(61).toNanos());
         assertEquals(List.of("waiting"), granted);
     }
 }

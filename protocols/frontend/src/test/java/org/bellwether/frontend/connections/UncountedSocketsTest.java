@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ class UncountedSocketsTest {
     private static final int CONNECTIONS_MAX = 30;
 
     private final ClientDescriptors descriptors = new ClientDescriptors(256);
-    private final ClientPort<Silent> port = new ClientPort<>("clients", CONNECTIONS_MAX, 1);
+    private final ClientPort<Silent> port = new ClientPort<>("clients", CONNECTIONS_MAX, 1,
+            Ticker.systemTicker());
     private final List<Socket> clients = new ArrayList<>();
     private final List<Channel> accepted = new CopyOnWriteArrayList<>();
     private final AtomicLong openMax = new AtomicLong();
@@ -101,7 +103,7 @@ class UncountedSocketsTest {
     }
 
     private Address bind(FrontEnd.Sockets sockets) throws IOException {
-        port.share(descriptors, new ClientMemory(1, List.of()));
+        port.share(descriptors, new ClientMemory(1, List.of(), Ticker.systemTicker()));
         return port.bind(new Address("127.0.0.1", 0), sockets.loops().newBootstrap()
                 .channelFactory(sockets.channels()).childHandler(new ChannelInitializer<Channel>() {
                     @Override

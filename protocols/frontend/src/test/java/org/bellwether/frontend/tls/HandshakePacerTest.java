@@ -168,13 +168,15 @@ class HandshakePacerTest {
     @Test
     void timeInTheQueueDoesNotCountAgainstTheClient() {
         long hour = TimeUnit.HOURS.toNanos(1);
-        assertEquals(Long.MAX_VALUE, HandshakeAge.nanos(server, System.nanoTime()));
+        assertEquals(Long.MAX_VALUE,
+                HandshakeAge.nanos(server, server.eventLoop().ticker().nanoTime()));
         deliver(client, server);
-        assertEquals(0, HandshakeAge.nanos(server, System.nanoTime() + hour));
-        long stillWaiting = System.nanoTime();
+        assertEquals(0, HandshakeAge.nanos(server, server.eventLoop().ticker().nanoTime() + hour));
+        long stillWaiting = server.eventLoop().ticker().nanoTime();
         sendRequestWithHandshake(1);
         assertTrue(HandshakeAge.nanos(server, stillWaiting) <= 0);
-        assertTrue(HandshakeAge.nanos(server, System.nanoTime() + hour) >= hour);
+        assertTrue(
+                HandshakeAge.nanos(server, server.eventLoop().ticker().nanoTime() + hour) >= hour);
     }
 
     @Test

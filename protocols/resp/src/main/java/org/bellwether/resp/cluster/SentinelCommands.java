@@ -69,9 +69,9 @@ public final class SentinelCommands {
         return row.exclusive(request -> {
             if (request.arguments().count() > 2) masterName(request.arguments());
             var server = request.session().server();
-            long start = System.nanoTime();
+            long start = server.nowNanos();
             BooleanSupplier tryAnswer = () -> {
-                if (isElecting(server) && System.nanoTime() - start < ELECTION_WAIT.toNanos())
+                if (isElecting(server) && server.nowNanos() - start < ELECTION_WAIT.toNanos())
                     return false;
                 request.answer(out -> answer.write(request.session(), request.arguments(), out));
                 return true;

@@ -44,10 +44,10 @@ public final class SentinelEvents {
             }
             // The replicas of the new leader are announced again; the old leader may be one of them.
             replicas.clear();
-        } else if (System.nanoTime() - replicasCheckedNanos < REPLICA_CHECK_NANOS) {
+        } else if (server.nowNanos() - replicasCheckedNanos < REPLICA_CHECK_NANOS) {
             return;
         }
-        replicasCheckedNanos = System.nanoTime();
+        replicasCheckedNanos = server.nowNanos();
         checkReplicas(ReplicationView.asSeenBy(server), address, isNews);
     }
 

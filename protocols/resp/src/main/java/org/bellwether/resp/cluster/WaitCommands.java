@@ -35,7 +35,8 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         this.localDisks = localDisks;
         this.replicas = replicas;
         this.hasDeadline = timeoutMillis > 0;
-        this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        this.deadlineNanos = request.session().server().nowNanos()
+                + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     public static List<ServedCommand> rows() {
@@ -117,7 +118,7 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         if (index == 0) index = coveringIndex(request.session());
         int count = count(request.session(), index, cluster);
         boolean late = request.isLastOfClient()
-                || hasDeadline && System.nanoTime() - deadlineNanos >= 0;
+                || hasDeadline && request.session().server().nowNanos() - deadlineNanos >= 0;
         boolean enough = count >= replicas && (localDisks < 1 || isOnOwnDisk(request.session()));
         if (!enough && !late) return false;
         request.answer(out -> answer(count, out));

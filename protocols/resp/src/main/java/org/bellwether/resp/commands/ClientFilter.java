@@ -56,8 +56,8 @@ final class ClientFilter {
             case "user" -> each -> each.auth().user().equals(value);
             case "maxage" -> {
                 long age = arguments.integer(index + 1);
-                long now = System.nanoTime();
-                yield each -> each.ageSeconds(now) >= age;
+
+                yield each -> each.ageSeconds() >= age;
             }
             default -> throw CommandError.syntax();
         };

@@ -19,9 +19,13 @@ import org.bellwether.memory.MemoryBudget;
 ///                        this time
 /// @param linger          how long a refused client may read its error before the connection closes
 /// @param authTimeout     within which a client must authenticate
+/// @param timeout         of reads and writes of keys; see [#TIMEOUT]
 public record RespBounds(int connectionsMax, int pipelineMax, int pipelineBytes, int startedBytes,
         int readsMax, int unsentBytesMax, long heldBytesMax, long trackedBytesMax,
-        Duration silence, Duration linger, Duration authTimeout) {
+        Duration silence, Duration linger, Duration authTimeout, Duration timeout) {
+
+    /// A request fails when it has waited, and the quorum has stalled, for this time.
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// A key in a list takes this much memory beside its bytes.
     public static final int KEY_BYTES = 48;
 
@@ -36,7 +40,8 @@ public record RespBounds(int connectionsMax, int pipelineMax, int pipelineBytes,
                 limits.inboxBytesMax() / 4, Limits.RESP_READS_MAX,
                 (int) Math.min(Limits.RESP_UNSENT_BYTES_MAX, heldBytesMax / 32), heldBytesMax,
                 budget.trackedKeyBytes(),
-                Duration.ofSeconds(60), Duration.ofSeconds(5), Limits.RESP_STRANGER_TIME_MAX);
+                Duration.ofSeconds(60), Duration.ofSeconds(5), Limits.RESP_STRANGER_TIME_MAX,
+                TIMEOUT);
     }
 
     /// Returns how many unsent bytes a subscriber may have. All messages of a script arrive at once,

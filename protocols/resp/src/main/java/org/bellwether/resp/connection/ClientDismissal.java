@@ -29,10 +29,11 @@ public final class ClientDismissal {
     private long goingSinceNanos;
     private boolean hasLed;
     private long leaderlessNanos;
-    private long checkedNanos = System.nanoTime();
+    private long checkedNanos;
 
     ClientDismissal(ClientPort<RespConnection> port, RespNode respNode) {
         this.port = port;
+        this.checkedNanos = respNode.nowNanos();
         this.respNode = respNode;
     }
 
@@ -40,7 +41,7 @@ public final class ClientDismissal {
     public void onNodeGoing() {
         if (isNodeGoing) return;
         isNodeGoing = true;
-        goingSinceNanos = System.nanoTime();
+        goingSinceNanos = respNode.nowNanos();
         port.connections().forEach(RespConnection::retire);
         scheduleQuietCheck();
     }
@@ -99,14 +100,14 @@ public final class ClientDismissal {
     }
 
     private boolean isLate() {
-        return isNodeGoing && System.nanoTime() - goingSinceNanos > BUSY_MAX.toNanos();
+        return isNodeGoing && respNode.nowNanos() - goingSinceNanos > BUSY_MAX.toNanos();
     }
 
     /// Sentinel clients stay with a former leader, and ask for the new one only when their
     /// connection closes. So it closes them if it may be cut off, or if its disk blocks it.
     /// Called at each tick.
     public void closeIfUnableToServe(NodeView node) {
-        long now = System.nanoTime();
+        long now = respNode.nowNanos();
         long gap = Math.min(now - checkedNanos, CHECK_GAP_MAX.toNanos());
         checkedNanos = now;
         hasLed |= node.leads();

@@ -12,14 +12,13 @@ public final class ClientLine {
 
     /// Returns the line with its end.
     public static String of(Session session) {
-        long now = System.nanoTime();
         var connection = session.connection();
         var subscriptions = session.subscriptions();
         var totals = connection.totals();
         return "id=" + session.id() + " addr=" + remote(session) + " laddr=" + local(session)
-                + " fd=-1 name=" + session.client().name() + " age=" + session.ageSeconds(now)
+                + " fd=-1 name=" + session.client().name() + " age=" + session.ageSeconds()
                 + " idle="
-                + connection.idleSeconds(now) + " flags=" + flags(session) + " db="
+                + connection.idleSeconds() + " flags=" + flags(session) + " db="
                 + session.database() + " sub=" + subscriptions.channelCount() + " psub="
                 + subscriptions.patternCount() + " ssub=" + subscriptions.shardChannelCount()
                 + " multi=" + session.multi().queuedCount() + " watch="

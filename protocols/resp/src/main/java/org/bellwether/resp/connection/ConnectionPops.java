@@ -118,7 +118,7 @@ final class ConnectionPops {
     boolean holds(@Nullable RespRequest request) {
         var redelivery = server.node().redelivery();
         if (request == null || redelivery == null || !redelivery.isFull()
-                || System.nanoTime() - request.arrivedNanos() >= LIMIT_WAIT_NANOS)
+                || server.nowNanos() - request.arrivedNanos() >= LIMIT_WAIT_NANOS)
             return false;
         boolean isCovered = isPop(request)
                 && (isWorker() || request.keys().stream().anyMatch(redelivery::covers));

@@ -1,7 +1,6 @@
 package org.bellwether.resp.connection;
 
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
@@ -28,7 +27,7 @@ final class ConnectionStore implements RequestOrder.Host {
     /// For this time without a reply, a client that closed its side at once counts as present.
     private static final long HALF_CLOSED_NANOS_MAX = Duration.ofSeconds(1).toNanos();
     /// An unknown outcome would lose the element, so a pop waits as long as one that runs alone.
-    private static final Duration BLOCKING_POP_TIMEOUT = Duration.ofMinutes(1);
+    private static final int BLOCKING_POP_TIMEOUTS = 12;
     private static final int COSTLY_VALUE_BYTES = 4 * 1024;
 
     private final RespPortState server;
@@ -51,11 +50,12 @@ final class ConnectionStore implements RequestOrder.Host {
     /// The requests up to this number had arrived before a linearizable read began, and the
     /// connection has only read this node's tables since.
     private long confirmedRequests;
-    private long repliedNanos = System.nanoTime();
+    private long repliedNanos;
 
     ConnectionStore(RespPortState server, RespConnection connection, ClientWrites writes,
             ClientQuota quota) {
         this.server = server;
+        this.repliedNanos = server.nowNanos();
         this.connection = connection;
         this.writes = writes;
         this.quota = quota;
@@ -140,12 +140,13 @@ final class ConnectionStore implements RequestOrder.Host {
 
     @Override
     public long randomId() {
-        return ThreadLocalRandom.current().nextLong();
+        return server.node().random().nextLong();
     }
 
     @Override
     public void send(Sequence sequence, RequestOrder.SequenceCaller done) {
-        var timeout = done.hasBlockingWrite() ? BLOCKING_POP_TIMEOUT : RespRequest.TIMEOUT;
+        var usual = server.bounds().timeout();
+        var timeout = done.hasBlockingWrite() ? usual.multipliedBy(BLOCKING_POP_TIMEOUTS) : usual;
         // If the order abandons this sequence, its failure must not stop the next pipeline.
         long pipelineId = order.pipelineId();
         write(sequence, timeout, new PatientCaller() {
@@ -191,7 +192,7 @@ final class ConnectionStore implements RequestOrder.Host {
 
     /// Large requests are received a few at a time. Without a quorum, their timeouts would add up.
     private boolean hasWaitedOut(Duration timeout) {
-        return timeout.compareTo(RespRequest.TIMEOUT) > 0
+        return timeout.compareTo(server.bounds().timeout()) > 0
                 && server.store().stalledNanos() >= timeout.toNanos()
                 && !server.store().node().leaderServes();
     }
@@ -270,7 +271,7 @@ final class ConnectionStore implements RequestOrder.Host {
         long seenNanos = writes.isClosed()
                 ? pop.arrivedNanos()
                 : Math.max(pop.arrivedNanos(), repliedNanos);
-        long waitedNanos = System.nanoTime() - seenNanos;
+        long waitedNanos = server.nowNanos() - seenNanos;
         return waitedNanos > (writes.hasGivenUp(seenNanos)
                 ? GracefulClose.QUIET.toNanos()
                 : HALF_CLOSED_NANOS_MAX);

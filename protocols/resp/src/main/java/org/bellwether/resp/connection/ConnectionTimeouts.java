@@ -11,7 +11,7 @@ final class ConnectionTimeouts {
     private final PendingRequests pending;
     private final GracefulClose gracefulClose;
 
-    private long lastReadNanos = System.nanoTime();
+    private long lastReadNanos;
     /// Whether the client does not read its replies, and since when.
     private boolean stalled;
     private long stalledSinceNanos;
@@ -20,13 +20,14 @@ final class ConnectionTimeouts {
             GracefulClose gracefulClose) {
         this.connection = connection;
         this.reader = reader;
+        this.lastReadNanos = connection.nowNanos();
         this.pending = pending;
         this.gracefulClose = gracefulClose;
     }
 
     /// Called when bytes arrive, and after a time in which the client had to wait for the server.
     void restartSilence() {
-        lastReadNanos = System.nanoTime();
+        lastReadNanos = connection.nowNanos();
     }
 
     long lastReadNanos() {

@@ -40,10 +40,11 @@ public final class ConnectionWait {
     private boolean isRetired;
     private boolean hasFoundData;
     /// As in Redis, the timeout of a command begins when those before it have stopped blocking.
-    private long unblockedNanos = System.nanoTime();
+    private long unblockedNanos;
 
     ConnectionWait(RespConnection connection) {
         this.connection = connection;
+        this.unblockedNanos = connection.nowNanos();
         this.groupReads = new GroupReads(connection);
     }
 
@@ -93,7 +94,7 @@ public final class ConnectionWait {
         request = started;
         boolean isOfGroup = call.signature().waitForm() == WaitForm.GROUP_READ;
         if (isOfGroup) groupReads.showConsumerAlive(started, waiting);
-        long waitedNanos = System.nanoTime() - Math.max(started.arrivedNanos(), unblockedNanos);
+        long waitedNanos = connection.nowNanos() - Math.max(started.arrivedNanos(), unblockedNanos);
         var done = new RequestCaller(started, waitedNanos, outcome -> onOutcome(started, outcome));
         var begun = isOfGroup && StreamWaits.claims(started.arguments())
                 ? groupReads.claimOrWait(started, waiting, done)
@@ -119,7 +120,7 @@ public final class ConnectionWait {
 
     void afterReply(RespRequest answered) {
         if (answered.step() == null && (answered.blocks() || answered.name().startsWith("wait")))
-            unblockedNanos = System.nanoTime();
+            unblockedNanos = connection.nowNanos();
     }
 
     /// Whether a command has found nothing, and waits.

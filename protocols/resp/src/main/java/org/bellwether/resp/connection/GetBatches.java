@@ -104,7 +104,7 @@ final class GetBatches {
     /// The connections go on in a task of their own, because the store is calling.
     private void answer(List<Gets> batch, Outcome confirmation) {
         var byLoop = new HashMap<EventLoop, List<Gets>>();
-        long nowNanos = System.nanoTime();
+        long nowNanos = server.nowNanos();
         for (var gets : batch) {
             var connection = gets.connection;
             if (!connection.awaitsBatch(gets.received)) continue;

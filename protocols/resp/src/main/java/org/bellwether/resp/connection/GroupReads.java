@@ -58,7 +58,7 @@ final class GroupReads {
         private static final long ROUND_MILLIS = 1_000;
 
         private final KeyValueStore store = connection.session().server().store();
-        private final long beganNanos = System.nanoTime();
+        private final long beganNanos = connection.nowNanos();
         private final Arguments arguments;
         private final WaitingCall call;
         private final Consumer<Outcome> done;
@@ -95,7 +95,7 @@ final class GroupReads {
         private long leftMillis() {
             return call.timeout().isZero()
                     ? Long.MAX_VALUE
-                    : call.timeout().minusNanos(System.nanoTime() - beganNanos).toMillis();
+                    : call.timeout().minusNanos(connection.nowNanos() - beganNanos).toMillis();
         }
 
         @Override

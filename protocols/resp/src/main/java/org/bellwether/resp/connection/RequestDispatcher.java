@@ -125,14 +125,14 @@ final class RequestDispatcher {
     private void answer(RespRequest request, Action.Answer answer) {
         long errors = out.errorCount();
         int start = out.pendingBytes();
-        long beganNanos = System.nanoTime();
+        long beganNanos = server.nowNanos();
         order.beginReply();
         try {
             answer.write(session, request.arguments(), out);
         } catch (CommandError refused) {
             out.error(refused.reply());
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = server.nowNanos();
         request.addExecutionTime(nowNanos - beganNanos);
         server.answered().add(request, out.errorCount() - errors, nowNanos);
         order.endReply(session.replies().isMute());

@@ -57,7 +57,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final ClientWrites writes;
     private final ConnectionStore store;
     private final AdmissionShare share;
-    private final ConnectionWait blocking = new ConnectionWait(this);
+    private final ConnectionWait blocking;
     private final RequestMemory memory;
     private final ConnectionPops pops;
     private final ClientTotals totals = new ClientTotals();
@@ -86,12 +86,14 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// When the connection last had a request or a reply, since it began to retire.
     private long busyNanos;
     private int batchesToSkip;
-    private final GracefulClose gracefulClose = new GracefulClose();
+    private final GracefulClose gracefulClose;
     private final UnreadReplies unreadReplies;
     private final ConnectionTimeouts timeouts;
 
     public RespConnection(RespPortState server) {
         this.server = server;
+        this.blocking = new ConnectionWait(this);
+        this.gracefulClose = new GracefulClose(server::nowNanos);
         this.pops = new ConnectionPops(server, this);
         this.reader = new RequestReader(server, this);
         this.quota = new ClientQuota(server.memory(), server.bounds().unsentBytesMax());
@@ -352,7 +354,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// Called when all received requests of this turn are parsed and all results of this turn have arrived.
     void endTurn() {
         reader.endTurn();
-        if (isRetiring) busyNanos = System.nanoTime();
+        if (isRetiring) busyNanos = server.nowNanos();
         if (!closed) {
             try {
                 do {
@@ -563,7 +565,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     void retire() {
         if (isRetiring) return;
         isRetiring = true;
-        busyNanos = System.nanoTime();
+        busyNanos = server.nowNanos();
         blocking.onRetired();
     }
 
@@ -578,7 +580,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// Whether a [retiring][#retire] connection has had no request and no reply for a while.
     boolean isQuiet() {
         return pending.isEmpty() && !reader.hasUnparsed()
-                && System.nanoTime() - busyNanos > GracefulClose.QUIET.toNanos();
+                && server.nowNanos() - busyNanos > GracefulClose.QUIET.toNanos();
     }
 
     @Override
@@ -610,6 +612,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     // State for commands and subscriptions.
+
+    long nowNanos() {
+        return server.nowNanos();
+    }
 
     boolean isOpen() {
         return !closed;
@@ -728,8 +734,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         sender().setLimits(authenticated);
     }
 
-    public long idleSeconds(long nowNanos) {
-        return (nowNanos - timeouts.lastReadNanos()) / 1_000_000_000;
+    public long idleSeconds() {
+        return (nowNanos() - timeouts.lastReadNanos()) / 1_000_000_000;
     }
 
     ClientSocket socket() {

@@ -1,12 +1,14 @@
 package org.bellwether.resp.connection;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Ticker;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Consistency;
@@ -42,6 +44,8 @@ public final class RespNode {
     private final Messages messages;
     private final ChangeFeed feed;
     private final EventLoop loop;
+    private final Ticker clock;
+    private final RandomGenerator random;
     private final List<RespPortState> ports = new ArrayList<>();
     private final ClientStatistics statistics = new ClientStatistics();
     private final NodeNotices notices;
@@ -57,7 +61,7 @@ public final class RespNode {
     private final List<Runnable> tickListeners = new ArrayList<>();
     /// Null before the start and after the end.
     private @Nullable ScheduledFuture<?> timer;
-    private long subscriptionsDueNanos = System.nanoTime();
+    private long subscriptionsDueNanos;
     /// Whether the local values wait for the end of an upgrade.
     private boolean awaitsUpgrade;
     private @Nullable Exports exports;
@@ -67,16 +71,21 @@ public final class RespNode {
     private long lastId;
     private int number;
 
-    public RespNode(KeyValueStore store, Messages messages, ChangeFeed feed, EventLoop loop) {
+    /// @param loop also supplies the clock and the timers of all connections
+    public RespNode(KeyValueStore store, Messages messages, ChangeFeed feed, EventLoop loop,
+            RandomGenerator random) {
         this.store = store;
         this.messages = messages;
         this.feed = feed;
         this.loop = loop;
+        this.clock = loop.ticker();
+        this.random = random;
+        this.subscriptionsDueNanos = nowNanos();
         this.notices = new NodeNotices(messages.links());
-        this.questions = new NodeQueries(notices, loop);
+        this.questions = new NodeQueries(notices, loop, random.nextLong());
         this.applied = new AppliedRevisions(store, notices,
                 () -> ports.forEach(port -> port.replicaWaits().checkSoon()));
-        this.subscriptions = new ClusterSubscriptions(notices, loop,
+        this.subscriptions = new ClusterSubscriptions(notices, loop, random,
                 MemoryBudget.ofProcess().remoteSubscriptionBytes());
         this.monitors = new Monitors(notices, loop);
         this.pause = new ClientPause(loop, this::connections);
@@ -101,7 +110,7 @@ public final class RespNode {
     public void onTick() {
         if (timer == null) return;
         tickListeners.forEach(Runnable::run);
-        long now = System.nanoTime();
+        long now = nowNanos();
         if (now - subscriptionsDueNanos < 0) return;
         subscriptionsDueNanos = now + SUBSCRIPTION_CHECK_NANOS;
         subscriptions.check();
@@ -123,7 +132,7 @@ public final class RespNode {
     /// Without a leader, and in a pause, clients wait for another reason than load.
     private long countWaiting() {
         if (pause.isActive() || !store.node().leaderServes()) return 0;
-        long nowNanos = System.nanoTime();
+        long nowNanos = nowNanos();
         return connections().stream().filter(each -> each.waitsForTurn(nowNanos)).count();
     }
 
@@ -262,6 +271,15 @@ public final class RespNode {
 
     public EventLoop loop() {
         return loop;
+    }
+
+    /// Returns the monotonic time of the loop. It can be called on any thread.
+    public long nowNanos() {
+        return clock.nanoTime();
+    }
+
+    public RandomGenerator random() {
+        return random;
     }
 
     public ClientStatistics statistics() {

@@ -70,7 +70,7 @@ public final class RespPortState {
     private final Counters counters;
     private final AnsweredRequests answered;
     private final GetBatches getBatches;
-    private final long startedNanos = System.nanoTime();
+    private final long startedNanos;
     private final Set<String> masterNames = new LinkedHashSet<>();
 
     private final TurnLimit turnLimit;
@@ -80,7 +80,7 @@ public final class RespPortState {
     private @Nullable NodeId lastLeader;
     private final Set<Capability> capabilities = EnumSet.noneOf(Capability.class);
     private long lastLeaderNanos;
-    private long turnNanos = System.nanoTime();
+    private long turnNanos;
     /// Set by the thread that binds the port.
     private volatile int port;
     private final RateLimitedLogger crossProtocolLog = new RateLimitedLogger(log);
@@ -108,6 +108,8 @@ public final class RespPortState {
         this.counters = node.statistics().counters();
         this.security = ClusterSecurity.alwaysOpen(loop);
         this.setup = setup;
+        this.startedNanos = node.nowNanos();
+        this.turnNanos = startedNanos;
         masterNames.addAll(knownMasterNames());
         this.limits = RequestLimits.of(store.limits());
         this.channels = new Channels(node.messages()::isBehindLog);
@@ -116,7 +118,7 @@ public final class RespPortState {
         this.replicaWaits = new ReplicaWaits(loop, store);
         this.turnLimit = new TurnLimit(loop);
         this.clientPort = new ClientPort<>("Redis clients", setup.bounds().connectionsMax(),
-                setup.bounds().heldBytesMax());
+                setup.bounds().heldBytesMax(), loop.ticker());
         this.answered = new AnsweredRequests(node, clientPort);
         this.dismissal = new ClientDismissal(clientPort, node);
         this.writes = new WriteQueue(store, loop, clientPort.memory());
@@ -171,7 +173,7 @@ public final class RespPortState {
 
     /// Runs after all sockets of the turn are read, so that each connection sends its replies with one write.
     private void endTurn() {
-        turnNanos = System.nanoTime();
+        turnNanos = nowNanos();
         turnLimit.begin(turnNanos);
         var ending = active;
         active = new ArrayList<>();
@@ -250,7 +252,7 @@ public final class RespPortState {
     /// Called every second.
     public void onSecond() {
         var idleTimeout = Duration.ofSeconds(node.settings().number(Setting.TIMEOUT));
-        long now = System.nanoTime();
+        long now = nowNanos();
         for (var connection : connections())
             connection.closeIfStale(now, idleTimeout);
         clientPort.logRefusals();
@@ -319,6 +321,10 @@ public final class RespPortState {
         var _ = loop.schedule(task, 1, TimeUnit.MILLISECONDS);
     }
 
+    public long nowNanos() {
+        return node.nowNanos();
+    }
+
     EventLoop loop() {
         return loop;
     }
@@ -377,7 +383,7 @@ public final class RespPortState {
     }
 
     public long uptimeSeconds() {
-        return (System.nanoTime() - startedNanos) / 1_000_000_000;
+        return (nowNanos() - startedNanos) / 1_000_000_000;
     }
 
     public int port() {
@@ -396,11 +402,11 @@ public final class RespPortState {
 
     public void setLastLeader(NodeId leader) {
         lastLeader = leader;
-        lastLeaderNanos = System.nanoTime();
+        lastLeaderNanos = nowNanos();
     }
 
     public boolean sawLeaderWithin(Duration time) {
-        return lastLeader != null && System.nanoTime() - lastLeaderNanos < time.toNanos();
+        return lastLeader != null && nowNanos() - lastLeaderNanos < time.toNanos();
     }
 
     /// The names that `SENTINEL MASTERS` lists.

@@ -26,6 +26,7 @@ import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.request.RequestOrder;
+import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.permissions.Denial;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// that cache keys, and [AnsweredRequests] keeps the statistics.
 public final class RespRequest implements Consumer<Outcome> {
     /// A request fails when it has waited, and the quorum has stalled, for this time.
-    public static final Duration TIMEOUT = Duration.ofSeconds(5);
+    public static final Duration TIMEOUT = RespBounds.TIMEOUT;
     private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String EXEC = "exec";
@@ -234,7 +235,7 @@ public final class RespRequest implements Consumer<Outcome> {
 
     /// A request that has reserved memory is a large one.
     Duration timeout() {
-        return large == null ? TIMEOUT : LARGE_TIMEOUT;
+        return large == null ? session().server().bounds().timeout() : LARGE_TIMEOUT;
     }
 
     public void write(Command command, Duration timeout, ReplyFormat format) {

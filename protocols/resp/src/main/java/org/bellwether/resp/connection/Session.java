@@ -20,7 +20,7 @@ public final class Session implements CommandContext {
     private final RespPortState server;
     private final RespConnection connection;
     private final long id;
-    private final long openedNanos = System.nanoTime();
+    private final long openedNanos;
 
     private final QueuedTransaction multi;
     private final Subscriptions subscriptions;
@@ -37,6 +37,7 @@ public final class Session implements CommandContext {
         this.server = server;
         this.connection = connection;
         this.id = id;
+        this.openedNanos = server.nowNanos();
         this.subscriptions = new Subscriptions(server.channels(), server.node().subscriptions(),
                 connection,
                 server.store().limits().channelBytesMax(), server.memory().bytesMax() / 2);
@@ -81,8 +82,8 @@ public final class Session implements CommandContext {
         return id;
     }
 
-    public long ageSeconds(long nowNanos) {
-        return (nowNanos - openedNanos) / 1_000_000_000;
+    public long ageSeconds() {
+        return (server.nowNanos() - openedNanos) / 1_000_000_000;
     }
 
     // The context of commands.
@@ -95,6 +96,11 @@ public final class Session implements CommandContext {
     @Override
     public Limits limits() {
         return server.store().limits();
+    }
+
+    @Override
+    public long randomSeed() {
+        return server.node().random().nextLong();
     }
 
     @Override

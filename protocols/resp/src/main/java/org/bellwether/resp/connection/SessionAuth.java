@@ -30,12 +30,13 @@ public final class SessionAuth {
     private Login login;
     /// The permissions of the login. Each request reads them, so they are kept here.
     private Access access;
-    private long strangerSinceNanos = System.nanoTime();
+    private long strangerSinceNanos;
     /// Whether the client has sent a request of [OpenSentinel], and so may stay without a login.
     private boolean usesOpenSentinel;
 
     SessionAuth(RespPortState server, RespConnection connection) {
         this.server = server;
+        this.strangerSinceNanos = server.nowNanos();
         this.connection = connection;
         this.login = firstLogin();
         this.access = login.access().ofRedis();
@@ -167,7 +168,7 @@ public final class SessionAuth {
     }
 
     private void setLogin(Login now) {
-        if (now == Login.NONE && login != now) strangerSinceNanos = System.nanoTime();
+        if (now == Login.NONE && login != now) strangerSinceNanos = server.nowNanos();
         login = now;
         access = now.access().ofRedis();
         connection.setLimits(isAuthenticated());

@@ -37,7 +37,7 @@ final class TurnLimit {
 
     void onRequest() {
         if (++requests % REQUESTS_PER_LOOK != 0 || reached
-                || System.nanoTime() - beganNanos < TURN_NANOS)
+                || loop.ticker().nanoTime() - beganNanos < TURN_NANOS)
             return;
         reached = true;
         // Even without a delay, the loop first looks at its sockets.
@@ -57,7 +57,7 @@ final class TurnLimit {
     private void beginNext() {
         reached = false;
         underway = true;
-        beganNanos = System.nanoTime();
+        beganNanos = loop.ticker().nanoTime();
         var next = postponed;
         postponed = new ArrayList<>();
         next.forEach(RespConnection::activate);

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
@@ -23,8 +22,7 @@ public final class NodeQueries {
     private final NodeNotices notices;
     private final ScheduledExecutorService loop;
     private final Map<Long, Round> rounds = new HashMap<>();
-    /// Random, so that an answer to an earlier process of this node fits no question.
-    private long lastId = ThreadLocalRandom.current().nextLong();
+    private long lastId;
     private Answerer answerer = (_, _, answer) -> answer.accept(Bytes.EMPTY);
 
     /// Answers a question of another node, now or later.
@@ -36,7 +34,9 @@ public final class NodeQueries {
     private record Round(Set<NodeId> awaited, List<Bytes> answers, Consumer<List<Bytes>> done,
             ScheduledFuture<?> timer) {}
 
-    public NodeQueries(NodeNotices notices, ScheduledExecutorService loop) {
+    /// @param randomId keeps an answer to an earlier process of this node from fitting a question
+    public NodeQueries(NodeNotices notices, ScheduledExecutorService loop, long randomId) {
+        this.lastId = randomId;
         this.notices = notices;
         this.loop = loop;
         notices.on(Topic.QUESTION, (from, in) -> onQuestion(from, in.i64(), in.bytes()));

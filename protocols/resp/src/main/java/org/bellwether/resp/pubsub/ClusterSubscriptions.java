@@ -1,13 +1,13 @@
 package org.bellwether.resp.pubsub;
 
+import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 import org.bellwether.api.NodeId;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.redis.glob.Glob;
@@ -34,7 +34,8 @@ public final class ClusterSubscriptions {
     private static final int NAME_BYTES = 256;
 
     private final NodeNotices notices;
-    private final Executor loop;
+    private final EventLoop loop;
+    private final RandomGenerator random;
     private final long remoteBytesMax;
     private final SubscriberCounts counts = new SubscriberCounts();
     private final Map<Name, Integer> local = new HashMap<>();
@@ -50,7 +51,7 @@ public final class ClusterSubscriptions {
     private final class Outgoing {
         final Set<Name> unsent = new LinkedHashSet<>(local.keySet());
         /// Random, so that a confirmation for an earlier copy fits no update.
-        long number = ThreadLocalRandom.current().nextLong();
+        long number = random.nextLong();
         boolean isFirst = true;
         boolean isAwaited;
         long sentNanos;
@@ -66,7 +67,9 @@ public final class ClusterSubscriptions {
     }
 
     /// @param remoteBytesMax further names of other nodes are not counted
-    public ClusterSubscriptions(NodeNotices notices, Executor loop, long remoteBytesMax) {
+    public ClusterSubscriptions(NodeNotices notices, EventLoop loop, RandomGenerator random,
+            long remoteBytesMax) {
+        this.random = random;
         this.notices = notices;
         this.loop = loop;
         this.remoteBytesMax = remoteBytesMax;
@@ -103,7 +106,7 @@ public final class ClusterSubscriptions {
 
     /// Called several times a second.
     public void check() {
-        long now = System.nanoTime();
+        long now = loop.ticker().nanoTime();
         var peers = notices.peers();
         outgoing.keySet().retainAll(peers);
         for (var peer : peers) {
@@ -125,7 +128,7 @@ public final class ClusterSubscriptions {
     }
 
     private void sendUpdate(NodeId peer, Outgoing link) {
-        long now = System.nanoTime();
+        long now = loop.ticker().nanoTime();
         if (link.isAwaited || link.unsent.isEmpty() && !link.isFirst
                 && now - link.sentNanos < INTERVAL_NANOS)
             return;
@@ -168,7 +171,7 @@ public final class ClusterSubscriptions {
         boolean fits = known != null && (isFirst || number == known.number + 1);
         if (known != null && fits) {
             known.number = number;
-            known.heardNanos = System.nanoTime();
+            known.heardNanos = loop.ticker().nanoTime();
             while (!in.isAtEnd())
                 set(known, new Name(in.bytes(), in.bool()), in.i32());
         }

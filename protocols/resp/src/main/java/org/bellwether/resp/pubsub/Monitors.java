@@ -1,12 +1,12 @@
 package org.bellwether.resp.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.time.Instant;
-import java.util.HexFormat;
-import java.util.concurrent.Executor;
 
+import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ public final class Monitors {
     private static final int NOTICE_BYTES = 256 * 1024;
 
     private final NodeNotices notices;
-    private final Executor loop;
+    private final EventLoop loop;
     private final Set<PushConnection> clients = new LinkedHashSet<>();
     /// When each node with a monitoring client has last said so.
     private final Map<NodeId, Long> nodes = new HashMap<>();
@@ -36,7 +36,7 @@ public final class Monitors {
     /// Volatile, because a slow script reads it on another thread.
     private volatile boolean isActive;
 
-    public Monitors(NodeNotices notices, Executor loop) {
+    public Monitors(NodeNotices notices, EventLoop loop) {
         this.notices = notices;
         this.loop = loop;
         notices.on(Topic.MONITORED, (_, in) -> {
@@ -68,12 +68,12 @@ public final class Monitors {
     }
 
     public void renew(NodeId node) {
-        nodes.put(node, System.nanoTime());
+        nodes.put(node, loop.ticker().nanoTime());
         isActive = true;
     }
 
     public void onSecond() {
-        long now = System.nanoTime();
+        long now = loop.ticker().nanoTime();
         nodes.values().removeIf(renewed -> now - renewed > LEASE_NANOS);
         isActive = !clients.isEmpty() || !nodes.isEmpty();
     }

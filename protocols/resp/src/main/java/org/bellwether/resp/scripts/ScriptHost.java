@@ -21,4 +21,8 @@ public record ScriptHost(KeyValueStore store, ClusterSecurity security,
         return node == null ? List.of() : node.ports();
     }
 
+    /// Only Redis clients ask for the time of a script.
+    long nowNanos() {
+        return node == null ? 0 : node.nowNanos();
+    }
 }

@@ -32,10 +32,10 @@ public final class ScriptRunner implements ProgramRunner {
     @Override
     public Bytes run(Bytes code, Draft draft) {
         var input = ScriptInput.decode(code);
-        long startNanos = input.options().isTimed() ? System.nanoTime() : 0;
+        long startNanos = input.options().isTimed() ? host.nowNanos() : 0;
         var before = draft.revision();
         UnaryOperator<ScriptOutput> withTime = output -> input.options().isTimed()
-                ? new ScriptOutput.Timed(Duration.ofNanos(System.nanoTime() - startNanos), before,
+                ? new ScriptOutput.Timed(Duration.ofNanos(host.nowNanos() - startNanos), before,
                         draft.revision(), output)
                 : output;
         var run = new ScriptRun(host, input, code.length(), draft);

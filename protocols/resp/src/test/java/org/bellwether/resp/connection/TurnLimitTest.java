@@ -20,11 +20,11 @@ class TurnLimitTest {
         loop.execute(() -> {
             var limit = new TurnLimit(loop);
             var answers = new ArrayList<Boolean>();
-            limit.begin(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+            limit.begin(loop.ticker().nanoTime() + TimeUnit.MINUTES.toNanos(1));
             start(limit);
             answers.add(limit.isReached());
             limit.end();
-            limit.begin(System.nanoTime() - Limits.TURN_REQUEST_TIME.toNanos());
+            limit.begin(loop.ticker().nanoTime() - Limits.TURN_REQUEST_TIME.toNanos());
             start(limit);
             answers.add(limit.isReached());
             var _ = loop.schedule(() -> {
