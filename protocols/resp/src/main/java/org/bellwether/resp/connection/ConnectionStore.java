@@ -243,6 +243,10 @@ final class ConnectionStore implements RequestOrder.Host {
         isWorker = isWorker || isPop(request);
     }
 
+    boolean hasPopped() {
+        return isWorker;
+    }
+
     void onWrite(RespRequest request) {
         if (isPop(request)) lastPop = request;
     }

@@ -401,7 +401,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Celery records each job through another connection than the one that pops.
     void onRequestDropped() {
-        if (celery.isCelery() && !pops.isWorker()) pops.onRequestDropped();
+        if (celery.isCelery() && !store.hasPopped()) pops.onRequestDropped();
     }
 
     /// Closes the connection without another reply.
