@@ -36,6 +36,10 @@
       <artifactId>bellwether-redis</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-resp</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

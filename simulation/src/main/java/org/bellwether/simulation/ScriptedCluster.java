@@ -1,11 +1,13 @@
 package org.bellwether.simulation;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -13,8 +15,11 @@ import org.bellwether.api.Outcome;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Raft;
 import org.bellwether.simulation.clients.JobClients;
+import org.bellwether.simulation.clients.WireClient;
+import org.bellwether.simulation.clients.WireReply;
 import org.bellwether.simulation.clients.Workload;
 import org.bellwether.simulation.cluster.DiskDamage;
+import org.bellwether.simulation.cluster.PortSettings;
 import org.bellwether.simulation.cluster.SimulatedNetwork;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.invariants.Invariants;
@@ -47,6 +52,8 @@ final class ScriptedCluster {
     final DirectedClients clients;
     /// All other nodes restart by themselves.
     private final Set<Integer> heldDown = new HashSet<>();
+    /// They are closed at the end of the script.
+    private final List<WireClient> connections = new ArrayList<>();
     /// The node that takes the writes which let the logs grow; -1 for none.
     private int writer = -1;
     private long nextWrite;
@@ -95,6 +102,7 @@ final class ScriptedCluster {
             return missed.getMessage();
         } finally {
             heldDown.clear();
+            connections.forEach(WireClient::close);
         }
     }
 
@@ -104,6 +112,11 @@ final class ScriptedCluster {
     void expect(String step, boolean isReached) {
         if (!isReached || world.violation() != null) throw new MissedStepException(step);
         world.note(-1, "scenario:", step, 0);
+    }
+
+    /// Reports a violation unless the condition holds.
+    void require(boolean holds, String otherwise) {
+        if (!holds) world.violated(otherwise);
     }
 
     void await(String step, BooleanSupplier isReached) {
@@ -278,5 +291,32 @@ final class ScriptedCluster {
         var outcome = ask(node, command);
         if (outcome instanceof Outcome.Applied applied) return applied;
         throw new MissedStepException("a write is applied, instead of " + outcome);
+    }
+
+    // Redis clients.
+
+    WireClient connect(int node) {
+        return connect(node, PortSettings.USUAL);
+    }
+
+    WireClient connect(int node, PortSettings port) {
+        var client = new WireClient(world, chance, node(node), port);
+        connections.add(client);
+        return client;
+    }
+
+    /// Waits for the reply to a command.
+    WireReply await(CompletableFuture<WireReply> reply) {
+        await("a Redis command is answered", reply::isDone);
+        return reply.join();
+    }
+
+    /// Runs a command on a new connection, and returns the text of its reply.
+    String call(int node, String command) {
+        var client = connect(node);
+        var reply = await(client.send(command));
+        client.close();
+        expect(command + " succeeds, and does not get " + reply, !reply.isError());
+        return reply.texts().collect(Collectors.joining(" "));
     }
 }

@@ -178,7 +178,7 @@ public final class Simulation {
                 ? new FailoverClients(world, chance.split(), nodes)
                 : null;
         this.mixedPipelines = has(ClientKind.MIXED_PIPELINES)
-                ? new MixedPipelines(site, chance.split(), nodes, has(ClientKind.SHORT_PATIENCE))
+                ? new MixedPipelines(world, chance.split(), nodes, has(ClientKind.SHORT_PATIENCE))
                 : null;
         boolean hasTxns = has(ClientKind.TRANSACTIONS);
         this.txnClients = hasTxns ? new TxnClients(world, chance.split(), nodes) : null;
@@ -297,6 +297,8 @@ public final class Simulation {
             await(deadline, "all jobs have started, and no pop is kept",
                     () -> jobClients.finish(invariants.tables().rows()));
         }
+        await(deadline, "all Redis connections have ended, and have released what they held",
+                () -> nodes.stream().allMatch(SimulatedNode::hasIdlePorts));
         await(deadline, "all expired keys are gone",
                 () -> !invariants.tables().isAnythingExpiring());
         await(deadline, "all nodes have applied all committed entries, and have equal tables",

@@ -1,6 +1,5 @@
 package org.bellwether.simulation;
 
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.KeyValueStore;
@@ -15,10 +14,7 @@ import org.bellwether.node.reads.Lease;
 import org.bellwether.node.redelivery.RedeliveryRules;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
-import org.bellwether.request.RequestOrder;
 import org.bellwether.simulation.clients.CommandScripts;
-import org.bellwether.simulation.clients.JobScripts;
-import org.bellwether.simulation.clients.PipelineRequests;
 import org.bellwether.simulation.clients.ScriptLanguage;
 import org.bellwether.simulation.cluster.ProcessWiring;
 import org.bellwether.simulation.world.Chance;
@@ -42,18 +38,16 @@ import org.jspecify.annotations.Nullable;
 ///                        such clients
 /// @param redelivery      decides which popped elements return
 /// @param voters          decides which members should vote
-/// @param requestOrders   creates the parts that keep the requests of a connection in order
 public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQuorums,
         Supplier<Lease> leases,
         Supplier<WriteOrder> orders, Supplier<WriteSafeguards> safeguards, PerNode<LogStore> logs,
         PerNode<Storage> storages,
         @Nullable Scenario scenario, boolean blind, @Nullable ScriptLanguage language,
-        RedeliveryRules redelivery, VoterRules voters,
-        Function<RequestOrder.Host, RequestOrder> requestOrders) implements ProcessWiring {
+        RedeliveryRules redelivery, VoterRules voters) implements ProcessWiring {
     public static final Wiring REAL = new Wiring(RaftFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
             WriteOrder::new, WriteSafeguards::new, (_, log) -> log, (_, storage) -> storage,
-            null, false, null, new RedeliveryRules(), new VoterRules(), RequestOrder::new);
+            null, false, null, new RedeliveryRules(), new VoterRules());
 
     /// Wraps a part of one node, which is counted from 0.
     @FunctionalInterface
@@ -68,75 +62,70 @@ public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQ
     public Wiring withRaftFactory(RaftFactory raftFactory) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     public Wiring withChecksumQuorums(Supplier<ChecksumQuorum> juries) {
         return new Wiring(raftFactory, juries, leases, orders, safeguards, logs, storages, scenario,
                 blind,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     public Wiring withLeases(Supplier<Lease> leases) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     public Wiring withOrders(Supplier<WriteOrder> orders) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     public Wiring withSafeguards(Supplier<WriteSafeguards> safeguards) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery, voters, requestOrders);
+                scenario, blind, language, redelivery, voters);
     }
 
     public Wiring withLogs(PerNode<LogStore> logs) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     public Wiring withStorages(PerNode<Storage> storages) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     Wiring withScenario(Scenario scenario) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     public Wiring withBlindInvariants() {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, true,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     public Wiring withLanguage(ScriptLanguage language) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery, voters, requestOrders);
+                language, redelivery, voters);
     }
 
     Wiring withRedelivery(RedeliveryRules redelivery) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery, voters, requestOrders);
+                scenario, blind, language, redelivery, voters);
     }
 
     Wiring withVoters(VoterRules voters) {
         return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery, voters, requestOrders);
-    }
-
-    Wiring withRequestOrders(Function<RequestOrder.Host, RequestOrder> requestOrders) {
-        return new Wiring(raftFactory, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery, voters, requestOrders);
+                scenario, blind, language, redelivery, voters);
     }
 
     @Override
@@ -157,8 +146,7 @@ public record Wiring(RaftFactory raftFactory, Supplier<ChecksumQuorum> checksumQ
     }
 
     @Override
-    public ProgramRunner newScriptRunner(KeyValueStore node) {
-        return PipelineRequests.runnerBefore(JobScripts
-                .before(language == null ? CommandScripts::run : language.newRunner(node)));
+    public ProgramRunner newScriptRunner(KeyValueStore node, ProgramRunner ofRedis) {
+        return language == null ? CommandScripts.before(ofRedis) : language.newRunner(node);
     }
 }

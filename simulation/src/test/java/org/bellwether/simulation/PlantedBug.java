@@ -22,7 +22,6 @@ import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.raft.BuggyRaft;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RequestOrder;
 import org.bellwether.simulation.world.World;
 import org.bellwether.transport.Addressee;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring) {
     private static final String RAN_TWICE = "has run twice|got a wrong reply|has lost a job|is not linearizable"
             + "|took effect in another order|were answered wrongly|contradict each other";
-    private static final String OUT_OF_ORDER = "saw the later write|missed the earlier write"
+    static final String OUT_OF_ORDER = "saw the later write|missed the earlier write"
             + "|twice or too late";
 
     static List<PlantedBug> all() {
@@ -192,9 +191,6 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                                 return false;
                             }
                         })),
-                new PlantedBug("request starts behind a sequence",
-                        ForwardingScenarios.INTERRUPTED_SEQUENCES, OUT_OF_ORDER,
-                        Wiring.REAL.withRequestOrders(OvertakenSequences::newOrder)),
                 new PlantedBug("sequence runs behind an incomplete one",
                         ForwardingScenarios.INTERRUPTED_SEQUENCES, OUT_OF_ORDER,
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
@@ -202,12 +198,6 @@ record PlantedBug(String name, Scenario scenario, String verdict, Wiring wiring)
                             public boolean checksPredecessors() {
                                 return false;
                             }
-                        })),
-                new PlantedBug("pipeline continues after a failed write",
-                        ForwardingScenarios.FAILED_FORWARDS, "there is a hole",
-                        Wiring.REAL.withRequestOrders(host -> new RequestOrder(host) {
-                            @Override
-                            public void onWriteAnswered(Outcome outcome) {}
                         })),
                 new PlantedBug("leader ignores failed pipelines",
                         ForwardingScenarios.FAILED_FORWARDS, "there is a hole",

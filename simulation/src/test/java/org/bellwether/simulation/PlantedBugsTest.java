@@ -1,9 +1,11 @@
 package org.bellwether.simulation;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,6 +17,12 @@ class PlantedBugsTest {
     @MethodSource("org.bellwether.simulation.PlantedBug#all")
     void plantedBugIsFound(PlantedBug bug) {
         ScenarioRuns.assertFound(bug);
+    }
+
+    @ParameterizedTest
+    @FieldSource("org.bellwether.simulation.PatchedBug#ALL")
+    void patchedBugIsFound(PatchedBug bug, @TempDir Path directory) throws Exception {
+        bug.assertFound(directory);
     }
 
     @ParameterizedTest

@@ -84,7 +84,8 @@ class SimulationTest {
             FaultCounts.Kind.PIPELINES_CHECKED, FaultCounts.Kind.FORWARDS_DROPPED,
             FaultCounts.Kind.BAD_BLOCKS, FaultCounts.Kind.DAMAGED_TABLE_FILES,
             FaultCounts.Kind.PLACEHOLDERS, FaultCounts.Kind.DISTURBED_REPAIRS,
-            FaultCounts.Kind.DAMAGED_LOGS);
+            FaultCounts.Kind.DAMAGED_LOGS, FaultCounts.Kind.SLOW_READERS,
+            FaultCounts.Kind.HALF_CLOSES, FaultCounts.Kind.CLIENT_TIMEOUTS);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)

@@ -1,6 +1,7 @@
 package org.bellwether.simulation.clients;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
@@ -19,15 +20,26 @@ import org.bellwether.redis.RedisCommands;
 /// write without a condition. So a script that sees an old state makes the history of its key not
 /// linearizable.
 public final class CommandScripts {
+    /// No script of a Redis client begins like this.
+    private static final byte MARK = -1;
+
     private CommandScripts() {}
 
     static Command.Program of(Command.Single command) {
-        return new Command.Program(Bytes.wrap(CommandCodec.encode(command)));
+        var encoded = CommandCodec.encode(command);
+        return new Command.Program(
+                Bytes.wrap(ByteBuffer.allocate(1 + encoded.length).put(MARK).put(encoded).array()));
     }
 
-    /// Is the [ProgramRunner] of the simulated nodes. Returns whether it has written, and the row that it has found.
-    public static Bytes run(Bytes code, Draft draft) {
-        var command = (Command.Single) CommandCodec.decode(code.array(), RedisCommands.ALL);
+    /// Returns a runner that passes all other scripts on.
+    public static ProgramRunner before(ProgramRunner other) {
+        return (code, draft) -> code.array()[0] == MARK ? run(code, draft) : other.run(code, draft);
+    }
+
+    /// Returns whether it has written, and the row that it has found.
+    private static Bytes run(Bytes code, Draft draft) {
+        var command = (Command.Single) CommandCodec
+                .decode(Arrays.copyOfRange(code.array(), 1, code.length()), RedisCommands.ALL);
         var found = draft.perform(new Read.Get(command.key())).orThrow()
                 .result() instanceof Result.Found(var row) ? row : null;
         boolean writes = switch (command.condition()) {

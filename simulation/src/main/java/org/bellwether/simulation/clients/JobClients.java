@@ -4,33 +4,22 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Result;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.Versioned;
-import org.bellwether.api.Wait;
-import org.bellwether.api.WaitingCall;
-import org.bellwether.jobs.PopTracker;
-import org.bellwether.jobs.PopTracker.TrackedPop;
 import org.bellwether.machine.keyspace.Catalog;
-import org.bellwether.node.Node;
-import org.bellwether.node.redelivery.PopDelivery;
-import org.bellwether.node.redelivery.Recipient;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.simulation.cluster.PortSettings;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.FaultCounts;
@@ -41,17 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// start, and in a healthy cluster only once. A job counts when its worker starts it, not when its
 /// reply is sent.
 public final class JobClients {
-    private static final String QUEUE = "queue:jobs";
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final int WORKERS = 5;
-    private static final List<StoreCall> POPS = Stream.of("BRPOP queue:idle # 0.3", "BLPOP # 0.3",
-            "BLMPOP 0.3 1 # RIGHT COUNT 3", "RPOP #", "LPOP # 2", "LMPOP 2 other # LEFT",
-            "BZPOPMIN schedule 0.3", "ZPOPMAX schedule 2")
-            .map(line -> RedisCommands.call(line.replace("#", QUEUE).split(" ", -1))).toList();
-    private static final List<String> SCRIPTS = List.of("RPOP batch",
-            "LRANGE batch 0 -1;DEL batch",
-            "LRANGE batch 0 2;LTRIM batch 3 -1",
-            "ZRANGEBYSCORE schedule 0 4;ZREMRANGEBYSCORE schedule 0 4");
+    private static final List<List<JobTake>> WORKERS = List.of(JobTake.POPS, JobTake.POPS,
+            JobTake.POPS, JobTake.BATCHES, JobTake.SCHEDULER);
+    /// Workers give up on a reply after this time.
+    private static final long REPLY_TIMEOUT = 2 * World.SECOND;
     /// The producer applies them in this order. Older rules refuse the second.
     private static final List<Command> SETTINGS = List.of(
             new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, "queue:")),
@@ -65,7 +48,6 @@ public final class JobClients {
     /// For each started job, the reply that delivered it first.
     private final Map<String, String> started = new HashMap<>();
     private final Set<String> repeatedReplies = new HashSet<>();
-    private @Nullable SimulatedNode stopping;
     private @Nullable SimulatedNode preferred;
     private @Nullable Predicate<SimulatedNode> scriptedFault;
     private String scriptedRequest = "";
@@ -85,8 +67,7 @@ public final class JobClients {
 
     public void start() {
         produce();
-        for (int i = 0; i < WORKERS; i++)
-            connect();
+        WORKERS.forEach(this::connect);
     }
 
     /// Begins the events that are aimed at the workers.
@@ -102,7 +83,7 @@ public final class JobClients {
         scriptedFault = fault;
     }
 
-    /// Lets [#dropNextJob] wait for a pop or a script that begins with this command.
+    /// Lets [#dropNextJob] wait for a pop or a script with this command.
     public void aimAt(String command) {
         scriptedRequest = command;
     }
@@ -122,7 +103,7 @@ public final class JobClients {
     /// Whether all jobs have started, and none can return. The workers end then.
     public boolean finish(Map<Bytes, Versioned> rows) {
         isOver = unstarted.isEmpty()
-                && Stream.of(QUEUE, "schedule", "batch").map(Bytes::utf8)
+                && Stream.of(JobTake.QUEUE, "schedule", "batch").map(Bytes::utf8)
                         .noneMatch(rows::containsKey)
                 && Catalog.read(RulesVersion.V6, rows::get).kept().pops() == 0;
         return isOver;
@@ -147,7 +128,7 @@ public final class JobClients {
         if (applied == 0) return;
         var job = "job" + ++pushed + ".".repeat(chance.below(500));
         var push = switch (applied < SETTINGS.size() ? 0 : chance.below(3)) {
-            case 0 -> RedisCommands.call("LPUSH", QUEUE, job);
+            case 0 -> RedisCommands.call("LPUSH", JobTake.QUEUE, job);
             case 1 -> RedisCommands.call("LPUSH", "batch", job);
             default -> RedisCommands.call("ZADD", "schedule", Integer.toString(pushed % 10), job);
         };
@@ -162,7 +143,7 @@ public final class JobClients {
         }));
     }
 
-    /// Hands leadership over, or restarts a node in the order of `Server.close`.
+    /// Hands leadership over, or restarts a node.
     private void operate() {
         if (isStopped) return;
         var node = anyNode();
@@ -172,16 +153,12 @@ public final class JobClients {
             world.after(World.SECOND, this::operate);
             return;
         }
-        stopping = node;
         node.onDeath(() -> world.after(chance.between(0, World.SECOND), () -> {
             world.counts().count(FaultCounts.Kind.PLANNED_RESTARTS);
-            stopping = null;
             node.start();
             world.after(2 * World.SECOND, this::operate);
         }));
-        node.onLoop(it -> it.transfer(null, TIMEOUT, _ -> node.onLoop(_ -> it.awaitWritesAnswered(
-                Duration.ofSeconds(3),
-                () -> world.after(200 * World.MILLI, node::stopGracefully)))));
+        node.drainAndStop();
     }
 
     /// Otherwise its peers must take the stop for a crash.
@@ -189,123 +166,117 @@ public final class JobClients {
         return node.rulesVersion() >= RulesVersion.V6;
     }
 
-    private void connect() {
+    private void connect(List<JobTake> choices) {
         if (isOver) return;
         world.after(chance.between(World.MILLI, 40 * World.MILLI), () -> {
             var node = preferred != null && preferred.isReady() ? preferred : anyNode();
             if (node.isReady()) {
-                new Worker(node).pop();
+                new Worker(node, choices).pop();
             } else {
-                connect();
+                connect(choices);
             }
         });
     }
 
-    /// A worker for the time of one connection, and the front end's part of that connection.
+    /// A worker for the time of one connection. One that takes its jobs with commands presents itself
+    /// as Celery, which needs a second connection to record them.
     private final class Worker {
         private final SimulatedNode host;
-        private @Nullable Recipient recipient;
-        private Wait wait = Wait.ENDED;
-        private String request = "";
-        private boolean isClosed;
+        private final WireClient connection;
+        private final List<JobTake> takes;
+        private int sent;
+        private int answered;
+        private boolean isGone;
 
-        Worker(SimulatedNode host) {
+        Worker(SimulatedNode host, List<JobTake> choices) {
             this.host = host;
-            host.onDeath(this::reconnect);
+            this.connection = new WireClient(world, chance, host, PortSettings.USUAL);
+            // Only the same script confirms the last one.
+            this.takes = choices.equals(JobTake.POPS)
+                    ? choices
+                    : List.of(choices.get(chance.below(choices.size())));
+            if (takes.equals(JobTake.POPS)) connection.sendAll("ECHO _kombu.binding.celery");
+            connection.onClosed(() -> connect(choices));
+            host.onDeath(this::leave);
         }
 
-        private void reconnect() {
-            if (!isClosed) connect();
-            isClosed = true;
-        }
-
-        private void close() {
-            if (isClosed) return;
-            reconnect();
-            host.onLoop(_ -> {
-                if (recipient != null) recipient.close();
-                wait.end();
-            });
+        private void leave() {
+            isGone = true;
+            connection.close();
         }
 
         private boolean mayLeave() {
             return !isStopped && host != preferred;
         }
 
+        /// A pop before the node has the settings would run without redelivery.
         void pop() {
-            if (!isClosed) host.onLoop(this::serve);
+            if (connection.isClosed()) return;
+            var take = takes.get(chance.below(takes.size()));
+            host.onLoop(node -> {
+                if (isOver || !take.isCoveredBy(node.redelivery()))
+                    leave();
+                else
+                    send(take);
+            });
         }
 
-        private void serve(Node node) {
-            var call = POPS.get(chance.below(POPS.size()));
-            request = call.signature().redisName().toUpperCase(Locale.ROOT);
-            if (recipient == null) recipient = node.redelivery().newRecipient();
-            recipient.onNextPop(false);
-            var delivery = isOver || host == stopping || !node.redelivery().covers(call)
-                    ? null
-                    : recipient.begin(PopTracker.Risk.DROPS_JOBS);
-            if (delivery == null) {
-                close();
+        private void send(JobTake take) {
+            int number = ++sent;
+            take.send(connection, reply -> {
+                answered = number;
+                onReply(take, reply);
+            });
+            // A worker that is killed while it waits.
+            if (mayLeave() && chance.percent(5)) leave();
+            world.after(REPLY_TIMEOUT, () -> {
+                if (answered >= number || !mayLeave() || connection.isClosed()) return;
+                world.counts().count(FaultCounts.Kind.CLIENT_TIMEOUTS);
+                leave();
+            });
+        }
+
+        private void onReply(JobTake take, WireReply reply) {
+            if (reply.isError("ERR", "EXECABORT", "WRONGTYPE"))
+                world.violated(take + " was refused: " + reply);
+            var jobs = reply.texts().filter(text -> text.startsWith("job")).toList();
+            if (jobs.isEmpty()) {
+                world.after(20 * World.MILLI, this::pop);
                 return;
             }
-            // A worker that is killed while it waits.
-            if (mayLeave() && chance.percent(5)) close();
-            Consumer<Outcome> reply = outcome -> answer(node, delivery, outcome);
-            if (node.redelivery().coversScripts() && chance.percent(30)) {
-                request = SCRIPTS.get(chance.below(SCRIPTS.size()));
-                node.store().write(JobScripts.of(delivery.id(), request), TIMEOUT, reply);
-            } else if (WaitingCall.mayWait(call)) {
-                wait = node.store().await(new WaitingCall(0, delivery.keeping(call)),
-                        Consistency.LINEARIZABLE, reply);
-            } else {
-                node.store().write(new Command.DefinedCall(delivery.keeping(call)), TIMEOUT, reply);
-            }
-        }
-
-        private void answer(Node node, PopDelivery delivery, Outcome outcome) {
-            if (!delivery.answered(outcome, TrackedPop::bytesOfPop)) {
-                world.after(20 * World.MILLI, this::pop);
-            } else if (isClosed) {
-                delivery.abandon();
-            } else {
-                delivery.sent();
-                var other = secondNode(node);
-                var reply = ((Result.Output) outcome.orThrow().result()).bytes().toUtf8();
-                world.after(chance.between(0, 10 * World.MILLI), () -> receive(reply, other));
-            }
-        }
-
-        /// Returns a working node to which a proxy routes the worker's second connection.
-        private SimulatedNode secondNode(Node first) {
+            // A proxy routes the worker's second connection to a working node.
             var other = anyNode();
-            boolean works = other.isReady() && first.store().cluster().members().stream().anyMatch(
-                    peer -> peer.member().id().equals(other.id()) && peer.sinceHeard() != null
-                            && peer.sinceHeard().toMillis() < 200);
-            return works ? other : host;
+            var second = take.needsSecondNode() && other.isReady() && host.hears(other)
+                    ? other
+                    : host;
+            world.after(chance.between(0, 10 * World.MILLI), () -> receive(take, jobs, second));
         }
 
-        private void receive(String reply, SimulatedNode second) {
-            if (!isClosed && scriptedFault != null && request.startsWith(scriptedRequest)
-                    && scriptedFault.test(host)) {
+        private void receive(JobTake take, List<String> jobs, SimulatedNode second) {
+            boolean isAimedAt = scriptedRequest.isEmpty()
+                    ? take.needsSecondNode()
+                    : take.toString().contains(scriptedRequest);
+            if (!isGone && scriptedFault != null && isAimedAt && scriptedFault.test(host)) {
                 scriptedFault = null;
-                close();
+                leave();
             }
-            if (!isClosed && injectsFaults && chance.percent(1)) {
+            if (!isGone && injectsFaults && chance.percent(1)) {
                 // The worker fails to record its job there.
                 if (chance.percent(30)) {
                     second.stopFor(2_500 * World.MILLI);
                 } else {
                     second.crash(chance.percent(50));
                 }
-                close();
+                leave();
             }
-            if (isClosed) {
+            if (isGone) {
+                world.note(host.index(), "has a worker that drops", jobs, second.index());
                 world.counts().count(FaultCounts.Kind.JOBS_DROPPED);
                 return;
             }
-            reply.lines().filter(line -> line.startsWith("job")).forEach(job -> run(job, reply));
+            jobs.forEach(job -> run(job, jobs.toString()));
             if (mayLeave() && chance.percent(10)) {
-                close();
+                leave();
             } else {
                 world.after(
                         chance.percent(1) ? 4 * World.SECOND : chance.between(0, 20 * World.MILLI),
@@ -315,6 +286,7 @@ public final class JobClients {
     }
 
     private void run(String job, String reply) {
+        world.note(-1, "a worker starts", job, job.length());
         unstarted.remove(job);
         String firstReply = started.putIfAbsent(job, reply);
         if (firstReply != null) repeatedReplies.add(firstReply);

@@ -4,32 +4,29 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.bellwether.node.Node;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.World;
 
 /// Clients that send reads, writes, transactions and scripts without waiting for replies (ADR 13).
-/// Each node has one [PipelinedConnection] at a time, whose keys other clients read meanwhile.
+/// Each node has one [PipeliningClient] at a time, whose keys other clients read meanwhile.
 public final class MixedPipelines {
     private static final long PAUSE = 60 * World.MILLI;
     /// The next burst meets running requests after this time.
     private static final long SHORT_PAUSE = 2 * World.MILLI;
 
-    private final SimulatedNode.Environment environment;
     private final World world;
     private final Chance chance;
     private final List<SimulatedNode> nodes;
     private final boolean hasShortPatience;
-    private final Map<SimulatedNode, PipelinedConnection> connections = new LinkedHashMap<>();
-    private final List<PipelinedConnection> unchecked = new ArrayList<>();
+    private final Map<SimulatedNode, PipeliningClient> connections = new LinkedHashMap<>();
+    private final List<PipeliningClient> unchecked = new ArrayList<>();
     private boolean isStopped;
 
-    public MixedPipelines(SimulatedNode.Environment environment, Chance chance,
+    public MixedPipelines(World world, Chance chance,
             List<SimulatedNode> nodes, boolean hasShortPatience) {
-        this.environment = environment;
-        this.world = environment.world();
+        this.world = world;
         this.chance = chance;
         this.nodes = nodes;
         this.hasShortPatience = hasShortPatience;
@@ -41,11 +38,11 @@ public final class MixedPipelines {
 
     public void stop() {
         isStopped = true;
-        connections.forEach((host, connection) -> host.onLoop(_ -> connection.finish()));
+        connections.values().forEach(PipeliningClient::finish);
     }
 
     public boolean isIdle() {
-        return connections.values().stream().allMatch(PipelinedConnection::isClosed);
+        return connections.values().stream().allMatch(PipeliningClient::isClosed);
     }
 
     /// Checks the data of the interrupted connections, until each read has succeeded. Called at the
@@ -64,17 +61,17 @@ public final class MixedPipelines {
 
     private void keepSending(SimulatedNode host) {
         if (isStopped) return;
-        if (host.isReady()) host.onLoop(node -> send(host, node));
+        if (host.isReady()) send(host);
         world.after(chance.untilNext(chance.percent(30) ? SHORT_PAUSE : PAUSE),
                 () -> keepSending(host));
     }
 
-    private void send(SimulatedNode host, Node node) {
+    private void send(SimulatedNode host) {
         // Earlier versions have no receipts, so their clients notice a failover.
-        if (isStopped || host.rulesVersion() < RulesVersion.V6) return;
+        if (host.rulesVersion() < RulesVersion.V6) return;
         var last = connections.get(host);
         var connection = last == null || last.isClosed()
-                ? new PipelinedConnection(environment, chance, host, node, hasShortPatience)
+                ? new PipeliningClient(world, chance, host, hasShortPatience)
                 : last;
         if (!connection.equals(last)) unchecked.add(connection);
         connections.put(host, connection);

@@ -5,15 +5,14 @@ import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.bellwether.simulation.clients.PipelineRequests.OwnKey;
 import org.bellwether.simulation.clients.PipelineRequests.Request;
 
-/// Checks the replies of one [PipelinedConnection], in their order. Each write appends the number
+/// Checks the replies of one [PipeliningClient], in their order. Each write appends the number
 /// of its request to a key, so a value shows which writes have run, how often, and in which order.
 final class PipelineHistory {
-    static final int NO_DEPENDENT = Integer.MAX_VALUE;
 
     private final Consumer<String> violations;
     /// The index is the number of the request.
@@ -28,7 +27,7 @@ final class PipelineHistory {
         UNKNOWN
     }
 
-    private record Answered(Request request, Effect effect, IntSupplier firstDependent) {}
+    private record Answered(Request request, Effect effect, BooleanSupplier halts) {}
 
     /// Values that another client has read at once. They must show the first `requests`.
     private record Observation(Map<OwnKey, List<Integer>> values, int requests) {}
@@ -43,14 +42,14 @@ final class PipelineHistory {
 
     /// Adds the next request, after the checks of its reply.
     ///
-    /// @param firstDependent the writes of its pipeline from this number on must not take effect
-    ///                       unless this one does. It is asked at the end of the run
-    void add(Request request, Effect effect, IntSupplier firstDependent) {
-        answered.add(new Answered(request, effect, firstDependent));
+    /// @param halts whether the later writes of its pipeline must not take effect unless this one
+    ///              does. It is asked at the end of the run
+    void add(Request request, Effect effect, BooleanSupplier halts) {
+        answered.add(new Answered(request, effect, halts));
         checkObservations();
     }
 
-    /// The client has read all replies, so its next requests depend on no earlier one.
+    /// The next requests depend on no earlier one.
     void beginPipeline() {
         pipelineStarts.set(size());
     }
@@ -59,9 +58,8 @@ final class PipelineHistory {
     void checkStored(Map<OwnKey, List<Integer>> values) {
         values.forEach((key, value) -> check("the final read", key, value, size()));
         int missing = -1;
-        int firstForbidden = NO_DEPENDENT;
         for (int number = 0; number < size(); number++) {
-            if (pipelineStarts.get(number)) firstForbidden = NO_DEPENDENT;
+            if (pipelineStarts.get(number)) missing = -1;
             var write = answered.get(number);
             var key = write.request.appendsTo();
             if (key == null) continue;
@@ -71,12 +69,11 @@ final class PipelineHistory {
             boolean hasRun = value == null
                     ? write.effect == Effect.APPLIED
                     : value.contains(number);
-            if (hasRun && number >= firstForbidden) {
+            if (hasRun && missing >= 0) {
                 violations.accept("there is a hole: write %d took effect without write %d: %s"
                         .formatted(number, missing, values));
-            } else if (!hasRun && write.firstDependent.getAsInt() < firstForbidden) {
+            } else if (!hasRun && missing < 0 && write.halts.getAsBoolean()) {
                 missing = number;
-                firstForbidden = write.firstDependent.getAsInt();
             }
         }
     }

@@ -1,34 +1,32 @@
 package org.bellwether.simulation.clients;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Draft;
-import org.bellwether.api.Expiry;
-import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
-import org.bellwether.api.StoreRequest;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.simulation.world.Chance;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the requests of one [PipelinedConnection], each with the check of its result.
-public final class PipelineRequests {
-    private static final Bytes SCRIPT_MARK = Bytes.utf8("get and append;");
+/// Makes the requests of one [PipeliningClient], each with the check of its reply.
+final class PipelineRequests {
+
+    private static final String GET_AND_APPEND = "local\tbefore=redis.call('GET',KEYS[1]);"
+            + "redis.call('APPEND',KEYS[1],ARGV[1]);return(before)";
     /// A receipt leaves out only values of at least this size.
     private static final int NUMBER_BYTES = 16;
     private static final Pattern NUMBER = Pattern.compile("<(\\d+)>");
     /// Some leaders need pieces for such an element.
     private static final int LARGE_BYTES = 400;
-    private static final Expiry TIME_TO_LIVE = new Expiry.In(500);
     private static final List<OwnKey> PERSISTENT_KEYS = List.of(OwnKey.FIRST, OwnKey.SECOND,
             OwnKey.LIST, OwnKey.OTHER_DATABASE);
 
@@ -37,7 +35,7 @@ public final class PipelineRequests {
     private final PipelineHistory history;
     private int nextNumber;
 
-    /// The keys of a connection.
+    /// The keys of a client.
     enum OwnKey {
         FIRST, SECOND, LIST,
         /// It has the name of [#FIRST], in database 1.
@@ -46,8 +44,10 @@ public final class PipelineRequests {
         EXPIRING
     }
 
-    /// @param check takes the result, if the request was applied
-    record Request(StoreRequest step, @Nullable OwnKey appendsTo, Consumer<Result> check) {}
+    /// @param commands the reply to the last one decides
+    /// @param check    takes that reply, unless it is an error
+    record Request(int database, List<String> commands, boolean writes, @Nullable OwnKey appendsTo,
+            Consumer<WireReply> check) {}
 
     PipelineRequests(String prefix, Chance chance, PipelineHistory history) {
         this.prefix = prefix;
@@ -60,11 +60,10 @@ public final class PipelineRequests {
         var key = OwnKey.values()[chance.below(OwnKey.values().length)];
         var requests = switch (chance.below(12)) {
             case 0, 1, 2 -> List.of(read(key));
-            case 3 -> List.of(new Request(readOfPair(), null,
-                    result -> pairIn(result).forEach(history::checkRead)));
-            case 4 -> List.of(read(OwnKey.EXPIRING), expire(OwnKey.EXPIRING, false));
-            case 5 -> List.of(expire(key == OwnKey.LIST ? OwnKey.EXPIRING : key, true));
-            case 6 -> List.of(transaction(List.of(read(OwnKey.FIRST), read(key), append(key))));
+            case 3 -> List.of(readPair());
+            case 4 -> List.of(read(OwnKey.EXPIRING), expire());
+            case 5 -> List.of(getAndExpire(key == OwnKey.LIST ? OwnKey.EXPIRING : key));
+            case 6 -> List.of(transaction(key));
             case 7 -> List.of(script(chance.percent(50) ? OwnKey.FIRST : OwnKey.SECOND));
             default -> List.of(append(key));
         };
@@ -79,119 +78,124 @@ public final class PipelineRequests {
         return List.of(write);
     }
 
-    /// Returns a transaction that reads all keys that never expire.
-    Command readOfPersistentKeys() {
-        return new Command.Transaction(List.of(),
-                PERSISTENT_KEYS.stream().map(key -> (Step) read(key).step).toList());
-    }
-
-    /// Returns the values in the result of [#readOfPersistentKeys].
-    static Map<OwnKey, List<Integer>> persistentValuesIn(Result result) {
-        var outcomes = ((Result.Steps) result).outcomes().iterator();
-        var values = new EnumMap<OwnKey, List<Integer>>(OwnKey.class);
-        for (var key : PERSISTENT_KEYS)
-            values.put(key, numbersIn(outcomes.next().orThrow().result()));
-        return values;
-    }
-
     /// Returns the last requests, which read every key.
     List<Request> finalReads() {
         return Stream.of(OwnKey.values()).map(this::read).toList();
     }
 
-    List<Command.Plain> deletions() {
-        return Stream.of(OwnKey.values()).map(key -> on(key, new Command.Delete(name(key))))
-                .toList();
+    private Request read(OwnKey key) {
+        var command = key == OwnKey.LIST ? "LRANGE # 0 -1" : "GET #";
+        return new Request(database(key), List.of(command.replace("#", name(key))), false, null,
+                checkOfValue(key));
+    }
+
+    private Request readPair() {
+        return new Request(0, List.of("MGET " + name(OwnKey.FIRST) + " " + name(OwnKey.SECOND)),
+                false, null, reply -> {
+                    checkOfValue(OwnKey.FIRST).accept(reply.items().getFirst());
+                    checkOfValue(OwnKey.SECOND).accept(reply.items().getLast());
+                });
+    }
+
+    private Request append(OwnKey key) {
+        boolean isList = key == OwnKey.LIST;
+        var command = (isList ? "RPUSH # " : "APPEND # ")
+                + number(isList && chance.percent(20) ? LARGE_BYTES : NUMBER_BYTES);
+        return write(key, command, true, reply -> history.checkLength(key,
+                Long.parseLong(reply.text()) / (isList ? 1 : NUMBER_BYTES)));
+    }
+
+    private Request expire() {
+        return write(OwnKey.EXPIRING, "PEXPIRE # 500", false, _ -> {
+        });
+    }
+
+    private Request getAndExpire(OwnKey key) {
+        return write(key, key == OwnKey.EXPIRING ? "GETEX # PX 500" : "GETEX # PERSIST", false,
+                checkOfValue(key));
+    }
+
+    private Request script(OwnKey key) {
+        return write(key, "EVAL " + GET_AND_APPEND + " 1 # " + number(NUMBER_BYTES), true,
+                checkOfValue(key));
+    }
+
+    private Request transaction(OwnKey key) {
+        var parts = List.of(read(database(key) == 0 ? OwnKey.FIRST : key), read(key), append(key));
+        var commands = new ArrayList<>(List.of("MULTI"));
+        parts.forEach(part -> commands.addAll(part.commands));
+        commands.add("EXEC");
+        return new Request(database(key), commands, true, key, reply -> {
+            for (int i = 0; i < parts.size(); i++)
+                parts.get(i).check.accept(reply.items().get(i));
+        });
+    }
+
+    /// @param command has `#` in place of the key
+    private Request write(OwnKey key, String command, boolean appends, Consumer<WireReply> check) {
+        return new Request(database(key), List.of(command.replace("#", name(key))), true,
+                appends ? key : null, check);
+    }
+
+    private Consumer<WireReply> checkOfValue(OwnKey key) {
+        return reply -> history.checkRead(key, numbersIn(reply.toString()));
+    }
+
+    // The checks and the cleanup use the store directly.
+
+    /// Returns a transaction that reads all keys that never expire.
+    Command readOfPersistentKeys() {
+        return new Command.Transaction(List.of(), PERSISTENT_KEYS.stream()
+                .map(key -> CommandPlan.inDatabase(database(key), key == OwnKey.LIST
+                        ? new Read.DefinedQuery(RedisCommands.call("LRANGE", name(key), "0", "-1"),
+                                0, 0)
+                        : new Read.Get(Bytes.utf8(name(key)))))
+                .map(Step.class::cast).toList());
+    }
+
+    /// Returns the values in the result of [#readOfPersistentKeys].
+    static Map<OwnKey, List<Integer>> persistentValuesIn(Result result) {
+        return valuesIn(((Result.Steps) result).outcomes().stream()
+                .map(outcome -> outcome.orThrow().result()).toList());
     }
 
     Read readOfPair() {
-        return new Read.GetMany(List.of(name(OwnKey.FIRST), name(OwnKey.SECOND)));
+        return new Read.GetMany(
+                List.of(Bytes.utf8(name(OwnKey.FIRST)), Bytes.utf8(name(OwnKey.SECOND))));
     }
 
     /// Returns the values in the result of [#readOfPair].
     static Map<OwnKey, List<Integer>> pairIn(Result result) {
-        var both = ((Result.Batch) result).results();
+        return valuesIn(((Result.Batch) result).results());
+    }
+
+    List<Command> deletions() {
+        return Stream.of(OwnKey.values()).<Command>map(key -> {
+            var deletion = new Command.Delete(Bytes.utf8(name(key)));
+            return database(key) == 0 ? deletion : new Command.InDatabase(database(key), deletion);
+        }).toList();
+    }
+
+    /// @param results of the first keys that never expire
+    private static Map<OwnKey, List<Integer>> valuesIn(List<Result> results) {
         var values = new EnumMap<OwnKey, List<Integer>>(OwnKey.class);
-        values.put(OwnKey.FIRST, numbersIn(both.getFirst()));
-        values.put(OwnKey.SECOND, numbersIn(both.getLast()));
+        for (var result : results) {
+            values.put(PERSISTENT_KEYS.get(values.size()), numbersIn(switch (result) {
+                case Result.Found(var row) -> row.value().toUtf8();
+                case Result.Output(var reply) -> reply.toUtf8();
+                case Result.Absent _ -> "";
+                default -> throw new IllegalArgumentException("no value: " + result);
+            }));
+        }
         return values;
     }
 
-    private Request read(OwnKey key) {
-        var get = new Read.Get(name(key));
-        var read = switch (key) {
-            case FIRST, SECOND, EXPIRING -> get;
-            case OTHER_DATABASE -> new Read.InDatabase(1, get);
-            case LIST -> new Read.DefinedQuery(
-                    RedisCommands.call("LRANGE", name(key).toUtf8(), "0", "-1"), 0, 0);
-        };
-        return new Request(read, null, result -> history.checkRead(key, numbersIn(result)));
+    private static int database(OwnKey key) {
+        return key == OwnKey.OTHER_DATABASE ? 1 : 0;
     }
 
-    private Request append(OwnKey key) {
-        if (key == OwnKey.LIST) {
-            var push = RedisCommands.call("RPUSH", name(key).toUtf8(),
-                    number(chance.percent(20) ? LARGE_BYTES : NUMBER_BYTES));
-            return new Request(new Command.DefinedCall(push), key, result -> history
-                    .checkLength(key,
-                            Long.parseLong(valueIn(result).toUtf8().substring(1).strip())));
-        }
-        return new Request(on(key, appendCommand(name(key), number(NUMBER_BYTES))), key,
-                result -> history.checkLength(key,
-                        ((Result.Amount) result).value() / NUMBER_BYTES));
-    }
-
-    /// Returns `GETEX` if it gives the value back, or else `EXPIRE`.
-    private Request expire(OwnKey key, boolean givesBack) {
-        var expiry = key == OwnKey.EXPIRING ? TIME_TO_LIVE : Expiry.NEVER;
-        var command = new Command.Expire(name(key), expiry, Command.Expire.When.ALWAYS, givesBack);
-        return new Request(on(key, command), null, result -> {
-            if (givesBack) history.checkRead(key, numbersIn(result));
-        });
-    }
-
-    /// @param parts only the last one may write
-    private static Request transaction(List<Request> parts) {
-        var steps = parts.stream().map(part -> (Step) part.step).toList();
-        return new Request(new Command.Transaction(List.of(), steps), parts.getLast().appendsTo,
-                result -> {
-                    var outcomes = ((Result.Steps) result).outcomes();
-                    for (int i = 0; i < parts.size(); i++)
-                        parts.get(i).check.accept(outcomes.get(i).orThrow().result());
-                });
-    }
-
-    private Request script(OwnKey key) {
-        var code = SCRIPT_MARK.toUtf8() + name(key).toUtf8() + ";" + number(NUMBER_BYTES);
-        return new Request(new Command.Program(Bytes.utf8(code)), key,
-                result -> history.checkRead(key, numbersIn(result)));
-    }
-
-    /// Returns a runner that passes all other scripts on.
-    public static ProgramRunner runnerBefore(ProgramRunner other) {
-        return (code, draft) -> code.startsWith(SCRIPT_MARK)
-                ? runScript(code, draft)
-                : other.run(code, draft);
-    }
-
-    private static Bytes runScript(Bytes code, Draft draft) {
-        var words = code.toUtf8().split(";", -1);
-        var name = Bytes.utf8(words[1]);
-        var before = valueIn(draft.perform(new Read.Get(name)).orThrow().result());
-        draft.perform(appendCommand(name, words[2])).orThrow();
-        return before;
-    }
-
-    private static Command.Plain appendCommand(Bytes name, String text) {
-        return new Command.Edit(name, new Amendment.Append(Bytes.utf8(text)));
-    }
-
-    private static Command.Plain on(OwnKey key, Command.Plain command) {
-        return key == OwnKey.OTHER_DATABASE ? new Command.InDatabase(1, command) : command;
-    }
-
-    private Bytes name(OwnKey key) {
-        return Bytes.utf8(prefix + " " + (key == OwnKey.OTHER_DATABASE ? OwnKey.FIRST : key));
+    private String name(OwnKey key) {
+        return prefix + ":" + (key == OwnKey.OTHER_DATABASE ? OwnKey.FIRST : key);
     }
 
     /// Returns the number of the next request, padded to this size.
@@ -200,18 +204,8 @@ public final class PipelineRequests {
         return text + ".".repeat(bytes - text.length());
     }
 
-    private static List<Integer> numbersIn(Result result) {
-        return NUMBER.matcher(valueIn(result).toUtf8()).results()
-                .map(match -> Integer.valueOf(match.group(1))).toList();
-    }
-
-    private static Bytes valueIn(Result result) {
-        return switch (result) {
-            case Result.Found(var row) -> row.value();
-            case Result.Before(var row) -> row == null ? Bytes.EMPTY : row.value();
-            case Result.Output(var reply) -> reply;
-            case Result.Absent _ -> Bytes.EMPTY;
-            default -> throw new IllegalArgumentException("a result without a value: " + result);
-        };
+    private static List<Integer> numbersIn(String value) {
+        return NUMBER.matcher(value).results().map(match -> Integer.valueOf(match.group(1)))
+                .toList();
     }
 }

@@ -1,11 +1,9 @@
 package org.bellwether.simulation.cluster;
 
-import java.util.function.Function;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.ReplaceableParts;
-import org.bellwether.request.RequestOrder;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.storage.Storage;
 
@@ -18,7 +16,6 @@ public interface ProcessWiring {
 
     ReplaceableParts newParts(Chance chance);
 
-    ProgramRunner newScriptRunner(KeyValueStore node);
-
-    Function<RequestOrder.Host, RequestOrder> requestOrders();
+    /// @param ofRedis runs the scripts of Redis clients
+    ProgramRunner newScriptRunner(KeyValueStore node, ProgramRunner ofRedis);
 }

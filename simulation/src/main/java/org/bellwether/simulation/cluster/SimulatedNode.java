@@ -30,6 +30,7 @@ import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.invariants.Invariants;
 import org.bellwether.simulation.invariants.WatchedNode;
+import org.bellwether.simulation.sockets.SimulatedSocket;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.CorruptibleStorage;
 import org.bellwether.simulation.world.FailureText;
@@ -401,9 +402,35 @@ public final class SimulatedNode {
         if (stopping == null) return;
         environment.world().note(index, "is told to stop", null, 0);
         environment.world().counts().count(FaultCounts.Kind.STOPS);
-        onLoop(node -> node.close(() -> environment.world().after(0, () -> {
+        onLoop(_ -> stopping.close(() -> environment.world().after(0, () -> {
             if (running == stopping) crash(false);
         })));
+    }
+
+    /// Hands leadership over and answers the clients before it stops, in the order of `Server.close`.
+    public void drainAndStop() {
+        var stopping = running;
+        if (stopping == null) return;
+        Runnable stop = () -> stopping.loop.schedule(Duration.ofMillis(200), this::stopGracefully);
+        onLoop(node -> node.transfer(null, Duration.ofSeconds(1), _ -> onLoop(
+                _ -> stopping.redis()
+                        .drain(() -> node.awaitWritesAnswered(Duration.ofSeconds(3), stop)))));
+    }
+
+    /// Passes a new socket to a Redis port, or closes it if the node is not ready.
+    public void accept(PortSettings port, SimulatedSocket socket) {
+        var present = running;
+        if (present == null || !present.isReady()) {
+            socket.abort();
+            return;
+        }
+        onDeath(socket::abort);
+        onLoop(_ -> present.redis().accept(port, socket));
+    }
+
+    /// See [RedisPorts#isIdle].
+    public boolean hasIdlePorts() {
+        return running == null || running.hasIdlePorts();
     }
 
     /// Kills the process.
@@ -497,6 +524,18 @@ public final class SimulatedNode {
     /// Returns the node's [Raft], for use between turns; null if the node is not ready.
     public @Nullable Raft raft() {
         return isReady() && running != null ? running.node.raft() : null;
+    }
+
+    /// Whether this node knows that the other one was alive a moment ago.
+    public boolean hears(SimulatedNode other) {
+        return running != null && running.node.store().cluster().members().stream()
+                .anyMatch(peer -> peer.member().id().equals(other.id()) && peer.sinceHeard() != null
+                        && peer.sinceHeard().toMillis() < 200);
+    }
+
+    /// Whether the process has ended, or has begun to close its node.
+    public boolean isClosed() {
+        return running == null || running.node.isClosed();
     }
 
     public boolean leads() {

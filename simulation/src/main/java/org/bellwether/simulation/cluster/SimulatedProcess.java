@@ -47,6 +47,8 @@ final class SimulatedProcess {
     private final DiskThread diskThread;
     private final DiskThread background;
     private final SimulatedTransport transport;
+    private final Chance dice;
+    private @Nullable RedisPorts redis;
     private boolean isReady;
 
     /// The parts of the machine, which outlive the process.
@@ -84,7 +86,7 @@ final class SimulatedProcess {
         });
         var observed = wiring.wrapStorage(index,
                 new ObservedStorage(index, corruptible, invariants, world));
-        var dice = chance.split();
+        dice = chance.split();
         storage = new SlowStorage(host.decay.around(observed), world, chance.split(), loop);
         node = new Node(new NodeParts(
                 new NodeSettings(start.identity, start.joinRecord, environment.config(),
@@ -103,8 +105,24 @@ final class SimulatedProcess {
 
     void start() {
         node.onEvent(this::observe);
-        node.runScripts(environment.wiring().newScriptRunner(node.store()));
+        node.runScripts(environment.wiring().newScriptRunner(node.store(),
+                (code, draft) -> redis().scripts().run(code, draft)));
         loop.execute(() -> node.start(() -> isReady = true));
+    }
+
+    RedisPorts redis() {
+        if (redis == null) redis = new RedisPorts(environment.world(), dice.split(), node, loop);
+        return redis;
+    }
+
+    boolean hasIdlePorts() {
+        return redis == null || redis.isIdle();
+    }
+
+    /// The node closes first, because it answers the pending requests of the connections.
+    void close(Runnable closed) {
+        node.close(closed);
+        if (redis != null) redis.close();
     }
 
     boolean isReady() {

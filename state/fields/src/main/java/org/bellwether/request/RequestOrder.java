@@ -31,9 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// it forwards, executes or repeats a write. The leader drops what has left already, by the
 /// [#pipelineId].
 ///
-/// Used on the event loop only. Not final: a test overrides a method to plant a bug, which the
-/// simulation must find.
-public class RequestOrder {
+/// Used on the event loop only.
+public final class RequestOrder {
     /// The outcome of a request that was dropped before it had any effect.
     public static final Outcome DROPPED = new Outcome.Overloaded(Outcome.Busy.FULL,
             "an earlier write of this connection has failed, or the connection has closed");
@@ -158,7 +157,7 @@ public class RequestOrder {
         advance();
     }
 
-    /// Must be called as soon as a write has its outcome. Hook for a planted bug.
+    /// Must be called as soon as a write has its outcome.
     public void onWriteAnswered(Outcome outcome) {
         if (failure != null || !isOfCluster(outcome)) return;
         failure = outcome.isSafeToRetry() ? outcome : DROPPED;
@@ -189,8 +188,8 @@ public class RequestOrder {
         return pipelineId;
     }
 
-    /// Whether the request may start beside the running ones. Hook for a planted bug.
-    protected boolean joinsGroup(OrderedRequest next) {
+    /// Whether the request may start beside the running ones.
+    private boolean joinsGroup(OrderedRequest next) {
         return joins(group, repliesUntilPublished > 0, next);
     }
 

@@ -456,17 +456,21 @@ class ArchitectureTest {
             module("simulation.collections").uses("redis", "simulation.history", "api")
                     .outside(JDK),
             module("simulation.world").uses("api", "disk", "node.loop", "storage").outside(JDK),
+            module("simulation.sockets").uses("simulation.world").outside(JDK, NETTY),
             module("simulation.invariants")
                     .uses("api", "log", "machine.keyspace", "machine.rows", "machine.tree", "raft",
                             "request", "simulation.world", "storage", "transport")
                     .outside(JDK),
             module("simulation.cluster")
+                    .uses("frontend.connections", "frontend.security", "jobs", "node.redelivery",
+                            "resp", "resp.config", "resp.connection", "simulation.sockets")
+                    .outside(NETTY)
                     .uses("api", "disk", "legacy", "log", "machine", "machine.call", "node",
                             "node.checksums", "node.config", "node.context", "node.loop",
                             "node.writes", "raft", "redis", "request", "simulation.invariants",
                             "simulation.world", "storage", "transport")
                     .outside(JDK),
-            module("simulation.clients")
+            module("simulation.clients").uses("redis.toolkit", "redis.command", "simulation.sockets")
                     .uses("api", "fields", "jobs", "machine", "machine.call", "machine.keyspace",
                             "machine.rows", "node", "node.redelivery", "node.requests", "raft",
                             "redis", "request", "simulation.cluster", "simulation.collections",

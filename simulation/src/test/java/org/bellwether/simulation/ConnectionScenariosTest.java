@@ -1,0 +1,14 @@
+package org.bellwether.simulation;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/// The real Redis connection, in situations that would take seconds each on real sockets.
+class ConnectionScenariosTest {
+
+    @ParameterizedTest
+    @FieldSource("org.bellwether.simulation.ConnectionScenarios#ALL")
+    void realCodePasses(Scenario scenario) {
+        ScenarioRuns.assertRealCodePasses(scenario);
+    }
+}

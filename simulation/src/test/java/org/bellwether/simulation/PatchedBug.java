@@ -1,0 +1,64 @@
+package org.bellwether.simulation;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/// A [PlantedBug] that replaces a piece of the source.
+record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
+
+    private static final Path ORDER = Path
+            .of("../state/fields/src/main/java/org/bellwether/request/RequestOrder.java");
+
+    static final List<PatchedBug> ALL = List.of(
+            new PatchedBug(
+                    bug("request starts behind a sequence",
+                            ForwardingScenarios.INTERRUPTED_SEQUENCES, PlantedBug.OUT_OF_ORDER),
+                    ORDER, "return joins(group,", "return awaitsSequence() || joins(group,"),
+            new PatchedBug(
+                    bug("pipeline continues after a failed write",
+                            ForwardingScenarios.FAILED_FORWARDS, "there is a hole"),
+                    ORDER, "failure = outcome.isSafeToRetry() ? outcome : DROPPED;", ""),
+            new PatchedBug(
+                    bug("pipelined blocking pop times out", ConnectionScenarios.POP_WITHOUT_QUORUM,
+                            "a blocking pop has ended"),
+                    connection("BlockingStep"), "blocks() {\n        return true;",
+                    "blocks() { return false;"),
+            new PatchedBug(
+                    bug("transaction pops for a worker that has gone",
+                            ConnectionScenarios.GONE_WORKER, "took a job"),
+                    connection("ConnectionStore"), "request.isPoppingExec()", "false"),
+            new PatchedBug(
+                    bug("connection is dismissed within a transaction",
+                            ConnectionScenarios.TRANSACTIONS_AT_A_STOP, "within a transaction"),
+                    connection("RespConnection"), "request.name().equals(\"multi\")", "false"));
+
+    private static PlantedBug bug(String name, Scenario scenario, String verdict) {
+        return new PlantedBug(name, scenario, verdict, Wiring.REAL);
+    }
+
+    private static Path connection(String name) {
+        return Path.of("../protocols/resp/src/main/java/org/bellwether/resp/connection",
+                name + ".java");
+    }
+
+    /// Requires that the scenario finds the bug.
+    void assertFound(Path directory) throws IOException, ReflectiveOperationException {
+        var search = new PatchedProgram(this, directory).loadClass(Search.class.getName());
+        ((IntConsumer) search.getConstructor().newInstance()).accept(ALL.indexOf(this));
+    }
+
+    /// Runs in the patched program, which shares only the libraries' types with the test.
+    public static final class Search implements IntConsumer {
+        @Override
+        public void accept(int index) {
+            ScenarioRuns.assertFound(ALL.get(index).bug);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return bug.name();
+    }
+}
