@@ -11,8 +11,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.http.exchange.JsonObject;
-import org.bellwether.resp.connection.ClientLine;
-import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.session.ClientLine;
+import org.bellwether.resp.session.RespNode;
 import org.bellwether.server.metrics.LoadHistory;
 
 /// The JSON of `/v1/load` and `/v1/activity`, which describe the clients of all ports of one node.
@@ -69,8 +69,8 @@ record LoadReports(LoadHistory history, RespNode redis, Map<String, ClientPort<?
     }
 
     private List<JsonObject> clients() {
-        return redis.connections().stream().limit(CLIENTS_MAX).map(connection -> {
-            var session = connection.session();
+        return redis.sessions().stream().limit(CLIENTS_MAX).map(session -> {
+            var connection = session.connection();
             return new JsonObject().with("address", ClientLine.remote(session))
                     .with("name", session.client().name()).with("user", session.auth().user())
                     .with("library", session.client().library())

@@ -63,7 +63,7 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.resp.RespBackend;
 import org.bellwether.resp.RespScripts;
 import org.bellwether.resp.RespServer;
-import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.session.RespNode;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.UncountedHeap;

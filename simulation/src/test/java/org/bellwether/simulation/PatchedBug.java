@@ -28,11 +28,11 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
             new PatchedBug(
                     bug("transaction pops for a worker that has gone",
                             ConnectionScenarios.GONE_WORKER, "took a job"),
-                    connection("ConnectionStore"), "request.isPoppingExec()", "false"),
+                    connection("StartedRequest"), "isPoppingExec ||", ""),
             new PatchedBug(
                     bug("connection is dismissed within a transaction",
                             ConnectionScenarios.TRANSACTIONS_AT_A_STOP, "within a transaction"),
-                    connection("RespConnection"), "request.name().equals(\"multi\")", "false"));
+                    connection("Lifecycle"), "moveTo(State.DISMISSED)", "moveTo(State.DRAINING)"));
 
     private static PlantedBug bug(String name, Scenario scenario, String verdict) {
         return new PlantedBug(name, scenario, verdict, Wiring.REAL);

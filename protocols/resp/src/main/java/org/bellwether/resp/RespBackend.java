@@ -1,7 +1,7 @@
 package org.bellwether.resp;
 
 import org.bellwether.resp.commands.ClusterClients;
-import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.session.RespNode;
 
 /// The parts of a node that all its Redis ports use. Every node has them, also one without such a port.
 public record RespBackend(RespNode node, RespScripts scripts) {

@@ -11,12 +11,12 @@ import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.resp.commands.AllCommands;
-import org.bellwether.resp.connection.RespNode;
-import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptHost;
 import org.bellwether.resp.scripts.ScriptRunner;
 import org.bellwether.resp.session.Cursors;
+import org.bellwether.resp.session.RespNode;
+import org.bellwether.resp.session.ServedCommand;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the scripts of Redis clients on one node. Every node needs this, also one without a Redis port, because any node can

@@ -3,7 +3,6 @@ package org.bellwether.resp;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -27,9 +26,9 @@ import org.bellwether.resp.cluster.SentinelEvents;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.config.RespConfig.Waiver;
-import org.bellwether.resp.connection.RespConnection;
-import org.bellwether.resp.connection.RespPortState;
+import org.bellwether.resp.connection.RespPort;
 import org.bellwether.resp.protocol.AheadParser;
+import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +45,7 @@ public final class RespServer implements FrontEnd {
             + " only loopback. Start it with requirepass, or with protected-mode no\r\n";
 
     private final EventLoop loop;
+    private final RespPort port;
     private final RespPortState state;
     private final SentinelEvents sentinelEvents;
     private final RateLimitedLogger failureLog = new RateLimitedLogger(
@@ -60,9 +60,10 @@ public final class RespServer implements FrontEnd {
 
     public RespServer(RespBackend backend, String version, RespConfig config, RespBounds bounds) {
         this.loop = backend.node().loop();
-        this.state = new RespPortState(backend.node(),
+        this.port = new RespPort(backend.node(),
                 new RespPortState.Setup(version, config, bounds,
                         backend.scripts().newTable(), ClusterCommands::redirection));
+        this.state = port.state();
         backend.node().addPort(state);
         state.clientPort().requireLoginIf(
                 () -> config.password() != null || state.security().requiresLogin());
@@ -71,7 +72,7 @@ public final class RespServer implements FrontEnd {
 
     /// Sets the users that can log in on this port. Called before [#bind].
     public void secure(ClusterSecurity security, NodeTls nodeTls) {
-        state.secure(security, channel -> !state.config().waives(Waiver.TLS)
+        port.secure(security, channel -> !state.config().waives(Waiver.TLS)
                 && nodeTls.current() != null && TlsDetector.isPlain(channel));
         tls = nodeTls;
     }
@@ -90,17 +91,12 @@ public final class RespServer implements FrontEnd {
 
     /// Starts the timers of the port. Only a caller with sockets of its own must call this.
     public void start() {
-        timer = loop.scheduleAtFixedRate(state::onSecond, 0, 1, TimeUnit.SECONDS);
+        timer = loop.scheduleAtFixedRate(port::onSecond, 0, 1, TimeUnit.SECONDS);
         loop.execute(() -> {
             state.node().messages().listen(state.channels());
             state.node().addTickListener(this::checkNode);
             checkNode();
         });
-    }
-
-    /// Returns the last handler for a new socket. Called on the node's loop.
-    public ChannelInboundHandler newConnection() {
-        return new RespConnection(state);
     }
 
     private ServerBootstrap newBootstrap(Sockets sockets) {
@@ -114,8 +110,8 @@ public final class RespServer implements FrontEnd {
                         KeepAlive.start(channel);
                         if (tls != null) TlsDetector.addTo(channel, tls, refusal);
                         sockets.loops().addConnection(channel,
-                                () -> new AheadParser(state.requestLimits(true)),
-                                RespServer.this::newConnection);
+                                () -> new AheadParser(port.requestLimits()),
+                                port::newConnection);
                     }
                 });
     }
@@ -140,7 +136,7 @@ public final class RespServer implements FrontEnd {
     /// Catches all exceptions, because they would stop the node.
     private void checkNode() {
         try {
-            state.dismissal().retireWorkersIfQuorumEnds();
+            port.dismissal().retireWorkersIfQuorumEnds();
             var node = state.store().node();
             boolean forCluster = state.config().cluster();
             var leader = ReplicationView.leader(node, forCluster);
@@ -149,7 +145,7 @@ public final class RespServer implements FrontEnd {
             state.trackedKeys().checkFreshness(node, Limits.RESP_COPIES_PATIENCE);
             // Redis Cluster clients learn of a new leader from the reply to their next request.
             if (forCluster) return;
-            state.dismissal().closeIfUnableToServe(node);
+            port.dismissal().closeIfUnableToServe(node);
             sentinelEvents.check(node);
         } catch (RuntimeException broken) {
             failureLog.error("could not notify Redis clients of the leader and its replicas",
@@ -159,25 +155,25 @@ public final class RespServer implements FrontEnd {
 
     @Override
     public void onLeaving() {
-        state.dismissal().onNodeGoing();
+        port.dismissal().onNodeGoing();
     }
 
     @Override
     public void onStopping() {
-        var _ = loop.schedule(state.dismissal()::dismissWorkers, WORKERS_DRAIN_MILLIS,
+        var _ = loop.schedule(port.dismissal()::dismissWorkers, WORKERS_DRAIN_MILLIS,
                 TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void onStaying() {
-        state.dismissal().onNodeStaying();
+        port.dismissal().onNodeStaying();
     }
 
     /// Subscribers can still send requests.
     @Override
     public void drain() {
         state.clientPort().stopListening();
-        state.dismissal().onNodeGoing();
+        port.dismissal().onNodeGoing();
     }
 
     @Override
@@ -185,8 +181,7 @@ public final class RespServer implements FrontEnd {
         state.clientPort().stopListening();
         if (timer != null) timer.cancel(false);
         state.keyspaceEvents().setFlags("");
-        for (var connection : state.connections())
-            connection.flushAndClose();
+        port.flushAndClose();
     }
 
     /// The name of the port in metrics.
@@ -200,6 +195,10 @@ public final class RespServer implements FrontEnd {
     @Override
     public ClientPort<?> clientPort() {
         return state.clientPort();
+    }
+
+    public RespPort port() {
+        return port;
     }
 
     RespPortState state() {

@@ -16,7 +16,7 @@ import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.commands.AllCommands;
-import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.session.ServedCommand;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.resp.commands.CommandTableTest;
-import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.session.ServedCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.Command;
@@ -32,8 +33,9 @@ import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
-import org.bellwether.resp.connection.RespConnection;
-import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.session.RespNode;
+import org.bellwether.resp.session.Session;
+import org.bellwether.resp.session.SessionConnection;
 import org.bellwether.testing.Await;
 import org.jspecify.annotations.Nullable;
 
@@ -173,7 +175,7 @@ public final class FakeNode implements AutoCloseable {
     /// The memory that the node holds for all clients, in bytes.
     long heldBytes() throws Exception {
         return loop.submit(() -> {
-            server.state().connections().forEach(RespConnection::recount);
+            connections().forEach(SessionConnection::recount);
             return server.state().memory().bytes();
         }).get();
     }
@@ -189,13 +191,13 @@ public final class FakeNode implements AutoCloseable {
 
     /// Whether the client with this port must read its replies before the node writes more.
     boolean isClogged(int port) {
-        return anyConnection(port, RespConnection::isClogged);
+        return anyConnection(port, SessionConnection::isClogged);
     }
 
     /// Returns the number of connections from which the node does not read.
     long stoppedConnections() {
         try {
-            return loop.submit(() -> server.state().connections().stream()
+            return loop.submit(() -> connections()
                     .filter(each -> !ClientSocket.of(each.channel()).isReading()).count()).get();
         } catch (Exception broken) {
             throw new AssertionError(broken);
@@ -205,7 +207,7 @@ public final class FakeNode implements AutoCloseable {
     /// Returns the bytes that wait to be sent to the client with this port.
     long unsentBytes(int port) {
         try {
-            return loop.submit(() -> server.state().connections().stream()
+            return loop.submit(() -> connections()
                     .filter(each -> port(each.channel().remoteAddress()) == port)
                     .mapToLong(each -> each.channel().unsafe().outboundBuffer()
                             .totalPendingWriteBytes())
@@ -227,9 +229,13 @@ public final class FakeNode implements AutoCloseable {
         return anyConnection(port, _ -> true);
     }
 
-    private boolean anyConnection(int port, Predicate<RespConnection> condition) {
+    private Stream<SessionConnection> connections() {
+        return server.state().sessions().stream().map(Session::connection);
+    }
+
+    private boolean anyConnection(int port, Predicate<SessionConnection> condition) {
         try {
-            return loop.submit(() -> server.state().connections().stream()
+            return loop.submit(() -> connections()
                     .filter(each -> port(each.channel().remoteAddress()) == port)
                     .anyMatch(condition)).get();
         } catch (Exception broken) {

@@ -44,7 +44,7 @@ import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.raft.Membership;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.resp.config.RespConfig;
-import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.session.RespNode;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.testing.Await;

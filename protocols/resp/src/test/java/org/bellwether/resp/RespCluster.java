@@ -25,7 +25,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.resp.config.RespConfig;
-import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.session.RespNode;
 import org.bellwether.testing.Await;
 
 /// Three real nodes on one event loop, each with a port for Redis clients.
@@ -79,7 +79,7 @@ final class RespCluster implements AutoCloseable {
                 new RespNode(store, store, store, loops.next(), new SplittableRandom()), scripts);
         backend.node().setRedelivery(node.node.redelivery());
         var server = new RespServer(backend, "test", RespConfig.DEFAULT);
-        server.state().secure(security, _ -> false);
+        server.port().secure(security, _ -> false);
         node.node.runScripts(scripts);
         node.node.reportWaitingClientsIf(() -> backend.node().statistics().waiting().count() > 0);
         node.node.onTick(_ -> backend.node().onTick());

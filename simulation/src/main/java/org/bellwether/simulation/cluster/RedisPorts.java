@@ -11,7 +11,7 @@ import org.bellwether.resp.RespBackend;
 import org.bellwether.resp.RespScripts;
 import org.bellwether.resp.RespServer;
 import org.bellwether.resp.config.RespConfig;
-import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.session.RespNode;
 import org.bellwether.simulation.sockets.SimulatedEventLoop;
 import org.bellwether.simulation.sockets.SimulatedSocket;
 import org.bellwether.simulation.world.Chance;
@@ -56,12 +56,16 @@ final class RedisPorts {
             return;
         }
         if (ports.isEmpty()) start();
-        socket.accept(eventLoop, ports.computeIfAbsent(settings, this::open).newConnection());
+        socket.accept(eventLoop,
+                ports.computeIfAbsent(settings, this::open).port().newConnection());
     }
 
     private void start() {
         backend.node().setRedelivery(node.redelivery());
-        node.onTick(_ -> backend.node().onTick());
+        node.onTick(_ -> {
+            backend.node().onTick();
+            ports.values().forEach(each -> each.port().checkInvariants());
+        });
         node.onLeaving(done -> {
             ports.values().forEach(RespServer::onLeaving);
             awaitReplies(REPLY_CHECKS_MAX, done);

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the dependencies between packages on the compiled classes.
 class ArchitectureTest {
@@ -339,8 +341,12 @@ class ArchitectureTest {
             respPart("resp.protocol").outside(NETTY),
             respPart("resp.statistics"),
             respPart("resp.config").uses("memory", "frontend.security"),
-            respPart("resp.session").uses("jobs").uses("resp.config", "redis.dump",
-                    "archive.exporting"),
+            respPart("resp.session").uses("jobs")
+                    .uses("resp.config", "redis.dump", "archive.exporting")
+                    .uses("frontend.connections", "frontend.security", "memory", "request",
+                            "resp.nodes", "resp.permissions", "resp.protocol", "resp.pubsub",
+                            "resp.statistics")
+                    .outside(NETTY),
             respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J, NETTY),
             respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
                     "resp.protocol", "frontend.security", "fields").outside(NETTY),
@@ -354,18 +360,17 @@ class ArchitectureTest {
                     .uses("resp.permissions", "resp.pubsub", "resp.protocol",
                             "frontend.connections", "frontend.security")
                     .outside(SLF4J, NETTY),
-            respPart("resp.listing").uses("resp.connection", "resp.session", "resp.config",
+            respPart("resp.listing").uses("resp.session", "resp.config",
                     "resp.protocol", "frontend.security").outside(NETTY),
-            respPart("resp.table").uses("resp.connection", "resp.permissions",
+            respPart("resp.table").uses("resp.session", "resp.permissions",
                     "redis"),
             respPart("resp.cluster").uses("resp.listing", "resp.session", "resp.config").uses(
                     "resp.nodes",
                     "redis.key", "resp.table",
-                    "resp.connection",
                     "resp.permissions", "resp.pubsub", "resp.protocol"),
             respPart("resp.scripts").uses("jobs").uses("resp.session", "resp.config").uses("memory")
                     .uses("resp.statistics")
-                    .uses("resp.table", "resp.connection", "resp.permissions",
+                    .uses("resp.table", "resp.permissions",
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
@@ -375,7 +380,7 @@ class ArchitectureTest {
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
                     .uses("resp.scripts", "resp.cluster", "resp.table",
-                            "resp.connection", "resp.permissions", "resp.pubsub",
+                            "resp.permissions", "resp.pubsub",
                             "resp.protocol", "frontend.connections", "frontend.security",
                             "redis.key", "redis.dump", "archive.exporting")
                     .outside(NETTY),
@@ -432,7 +437,7 @@ class ArchitectureTest {
                             "node.bootstrap", "node.checksums", "node.config", "node.context",
                             "node.log", "node.loop", "node.queues", "node.redelivery",
                             "node.snapshots", "node.writes", "raft", "redis", "request", "resp",
-                            "resp.config", "resp.connection", "resp.session", "resp.statistics",
+                            "resp.config", "resp.session", "resp.statistics",
                             "server.config", "server.debug", "server.declared", "server.folder",
                             "server.metrics", "server.transport", "storage", "storage.rocksdb",
                             "transport")
@@ -463,14 +468,16 @@ class ArchitectureTest {
                     .outside(JDK),
             module("simulation.cluster")
                     .uses("frontend.connections", "frontend.security", "jobs", "node.redelivery",
-                            "resp", "resp.config", "resp.connection", "simulation.sockets")
+                            "resp", "resp.config", "resp.connection", "resp.session",
+                            "simulation.sockets")
                     .outside(NETTY)
                     .uses("api", "disk", "legacy", "log", "machine", "machine.call", "node",
                             "node.checksums", "node.config", "node.context", "node.loop",
                             "node.writes", "raft", "redis", "request", "simulation.invariants",
                             "simulation.world", "storage", "transport")
                     .outside(JDK),
-            module("simulation.clients").uses("redis.toolkit", "redis.command", "simulation.sockets")
+            module("simulation.clients")
+                    .uses("redis.toolkit", "redis.command", "simulation.sockets")
                     .uses("api", "fields", "jobs", "machine", "machine.call", "machine.keyspace",
                             "machine.rows", "node", "node.redelivery", "node.requests", "raft",
                             "redis", "request", "simulation.cluster", "simulation.collections",
@@ -685,6 +692,31 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(OURS);
+    }
+
+    /// A reader must hold all classes of a cycle in mind at once. Nested classes count with their file.
+    @ParameterizedTest
+    @ValueSource(strings = {"resp.connection", "resp.session"})
+    void noCycleHasMoreThanTenClasses(String name) {
+        var reached = new TreeMap<String, Set<String>>();
+        for (var type : OURS.that(in(module(name)))) {
+            var used = reached.computeIfAbsent(fileOf(type), _ -> new TreeSet<>());
+            type.getDirectDependenciesFromSelf()
+                    .forEach(each -> used.add(fileOf(each.getTargetClass())));
+        }
+        for (var via : reached.keySet()) {
+            for (var used : reached.values())
+                if (used.contains(via)) used.addAll(Set.copyOf(reached.get(via)));
+        }
+        reached.forEach((file, used) -> {
+            var cycle = used.stream()
+                    .filter(other -> reached.getOrDefault(other, Set.of()).contains(file)).toList();
+            assertTrue(cycle.size() <= 10, cycle::toString);
+        });
+    }
+
+    private static String fileOf(JavaClass type) {
+        return type.getName().replaceAll("\\$.*", "");
     }
 
     /// `raft`, `machine` and `redis` are pure functions of their inputs: the same events give the same run in any JVM.

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Limits;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.resp.commands.AllCommands;
-import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.heap.Shape.Way;

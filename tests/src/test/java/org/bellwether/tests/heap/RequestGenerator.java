@@ -6,7 +6,7 @@ import java.util.Random;
 import java.util.Set;
 import org.bellwether.api.Limits;
 import org.bellwether.redis.command.CommandFlag;
-import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.tests.heap.Shape.Way;
 
 /// Makes large and odd requests for the commands of the command table, on the keys of [StoredData].

@@ -51,6 +51,10 @@ public final class ClientQuota {
         repliesBytes -= replyBytes;
     }
 
+    public long repliesBytes() {
+        return repliesBytes;
+    }
+
     public void add(long more) {
         set(bytes + more);
     }

@@ -45,11 +45,6 @@ public final class GracefulClose {
         return discardingInput;
     }
 
-    /// Whether the client has closed its sending side.
-    public boolean hasInputEnded() {
-        return inputEnded;
-    }
-
     /// @param lastReply completed when the last reply was sent, or failed
     public void start(Channel channel, Future<?> lastReply) {
         var tls = channel.pipeline().get(SslHandler.class);

@@ -17,12 +17,13 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.listing.KeyListing;
 import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ParsedRequest;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
@@ -293,7 +294,7 @@ public final class ClusterCommands {
     /// Sends a Redis Cluster client to the leader. Such a client learns of a new leader only in this way.
     ///
     /// @return the error reply; null if this node serves the requests
-    public static @Nullable String redirection(Session session, List<RespRequest> requests) {
+    public static @Nullable String redirection(Session session, List<ParsedRequest> requests) {
         var server = session.server();
         if (!server.config().cluster() || server.store().node().leads()) return null;
         for (var request : requests) {
@@ -308,7 +309,7 @@ public final class ClusterCommands {
         return null;
     }
 
-    private static boolean isServedByReplica(Session session, RespRequest request) {
+    private static boolean isServedByReplica(Session session, ParsedRequest request) {
         return switch (request.action()) {
             case Action.Immediate _ -> true;
             case Action.Exclusive _, Action.Reads _ ->

@@ -7,7 +7,7 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
-import org.bellwether.resp.connection.RespPortState;
+import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster as Redis clients see it: a master and its replicas, with the addresses for these clients. Nodes without

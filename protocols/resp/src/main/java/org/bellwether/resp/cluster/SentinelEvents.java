@@ -9,7 +9,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
-import org.bellwether.resp.connection.RespPortState;
+import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
 
 /// Publishes the events of a Redis Sentinel to the clients of this node, for example `+switch-master` when a new leader is

@@ -8,12 +8,12 @@ import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.ScriptContext;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.nodes.ReplicaWaits;
 import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.ScriptContext;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow.Group;
 
 /// `WAIT` and `WAITAOF`: the number of replicas that have this client's writes. An acknowledged write is on the disks of a

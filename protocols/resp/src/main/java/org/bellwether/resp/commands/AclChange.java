@@ -22,7 +22,7 @@ import org.bellwether.frontend.security.Secrets;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
 import org.bellwether.redis.command.CommandTable;
-import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.session.ServedCommand;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the rules of one `ACL SETUSER` to a user, in their order. A rule that the permissions

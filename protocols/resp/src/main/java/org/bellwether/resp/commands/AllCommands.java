@@ -8,10 +8,10 @@ import org.bellwether.resp.cluster.ClusterCommands;
 import org.bellwether.resp.cluster.LeadershipCommands;
 import org.bellwether.resp.cluster.SentinelCommands;
 import org.bellwether.resp.cluster.WaitCommands;
-import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.scripts.FunctionCommands;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptCommands;
+import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.table.StoreCommands;
 
 /// The table of all commands.

@@ -13,10 +13,10 @@ import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.ClientLine;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.session.ClientLine;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 

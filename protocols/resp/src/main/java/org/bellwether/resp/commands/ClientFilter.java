@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.resp.connection.ClientLine;
-import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.session.ClientLine;
+import org.bellwether.resp.session.Session;
 
 /// Reads the conditions of `CLIENT LIST` and `CLIENT KILL`.
 final class ClientFilter {

@@ -16,12 +16,11 @@ import org.bellwether.frontend.security.User;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.ClientLine;
-import org.bellwether.resp.connection.RespConnection;
-import org.bellwether.resp.connection.RespNode;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.CommandPermissions;
+import org.bellwether.resp.session.ClientLine;
+import org.bellwether.resp.session.RespNode;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 
 /// The commands about the clients of all nodes: `MONITOR`, and `CLIENT LIST`, `KILL`, `UNBLOCK`, `PAUSE`
@@ -166,7 +165,7 @@ public final class ClusterClients {
     }
 
     private Stream<Session> sessions() {
-        return node.connections().stream().map(RespConnection::session);
+        return node.sessions().stream();
     }
 
     private Bytes list(Question question) {
@@ -197,7 +196,7 @@ public final class ClusterClients {
         long id = arguments.integer(2);
         var error = isError ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null;
         var found = sessions().filter(each -> each.id() == id).findFirst();
-        return found.isPresent() && found.get().connection().blocking().unblock(error) ? 1 : 0;
+        return found.isPresent() && found.get().connection().unblock(error) ? 1 : 0;
     }
 
     private void pause(Arguments arguments) {

@@ -12,8 +12,8 @@ import org.bellwether.frontend.security.CommandRule;
 import org.bellwether.frontend.security.GlobRule;
 import org.bellwether.frontend.security.Rule;
 import org.bellwether.redis.command.CommandTable;
-import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.protocol.MissingCommands;
+import org.bellwether.resp.session.ServedCommand;
 
 /// The rules about commands while `ACL SETUSER` changes them. If the [kinds][CommandKind] of commands
 /// can say the same, the user gets only those, which every release reads.

@@ -28,14 +28,13 @@ import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.cluster.ReplicationView;
 import org.bellwether.resp.config.RespConfig;
-import org.bellwether.resp.connection.RespConnection;
-import org.bellwether.resp.connection.RespPortState;
-import org.bellwether.resp.connection.ScriptContext;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.pubsub.ShardChannels;
 import org.bellwether.resp.scripts.NodeScripts;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.ScriptContext;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.bellwether.resp.statistics.CommandCounters;
 import org.bellwether.resp.table.CommandRow.Group;
@@ -201,12 +200,12 @@ final class InfoCommand {
     }
 
     private void clients() {
-        line("connected_clients", server.connections().size());
+        line("connected_clients", server.sessions().size());
         line("maxclients", server.clientPort().connectionsMax());
         line("blocked_clients",
-                server.connections().stream().filter(RespConnection::isBlocked).count());
-        line("pubsub_clients", server.connections().stream()
-                .filter(each -> !each.session().subscriptions().isEmpty()).count());
+                server.sessions().stream().filter(each -> each.connection().isBlocked()).count());
+        line("pubsub_clients", server.sessions().stream()
+                .filter(each -> !each.subscriptions().isEmpty()).count());
         line("tracking_clients", server.trackedKeys().clientCount());
         line("bellwether_held_bytes", server.memory().bytes());
         line("bellwether_held_bytes_max", server.memory().bytesMax());

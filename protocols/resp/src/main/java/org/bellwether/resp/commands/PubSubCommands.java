@@ -16,18 +16,18 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.ServedCommand.Trait;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.pubsub.ChannelPermissions;
 import org.bellwether.resp.pubsub.ShardChannels;
 import org.bellwether.resp.pubsub.SubscriberCounts;
 import org.bellwether.resp.scripts.ClientScript;
 import org.bellwether.resp.scripts.NodeScripts;
+import org.bellwether.resp.session.Action;
 import org.bellwether.resp.session.CommandContext;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.ServedCommand.Trait;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 
@@ -132,7 +132,7 @@ final class PubSubCommands {
         @Override
         public Command throughLog(RespRequest request) {
             var script = new ClientScript(request.session(), scripts, List.of());
-            script.add(request);
+            script.add(request.parsed());
             request.setFormat(script::writeOnlyReply);
             return script.asWrite(List.of());
         }

@@ -20,13 +20,13 @@ import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.listing.CursorSearch;
 import org.bellwether.resp.listing.KeyListing;
 import org.bellwether.resp.listing.ReadablePage;
 import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.ServedCommand.Trait;
 import org.bellwether.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 

@@ -10,10 +10,10 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.commands.ScanCommands.ScanOptions;
-import org.bellwether.resp.connection.ScriptContext;
 import org.bellwether.resp.listing.ReadableKeys;
 import org.bellwether.resp.listing.ReadablePage;
 import org.bellwether.resp.session.Cursors;
+import org.bellwether.resp.session.ScriptContext;
 import org.jspecify.annotations.Nullable;
 
 /// `SCAN`, `KEYS` and `RANDOMKEY` inside a script or a transaction. Unlike [ScanCommands], they read

@@ -12,11 +12,11 @@ import org.bellwether.api.Bytes;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.ServedCommand.Trait;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.session.CommandContext;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.ServedCommand.Trait;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow.Group;
 
 /// Small commands about the node: `TIME`, `MONITOR`, `MODULE` and `MEMORY STATS`.

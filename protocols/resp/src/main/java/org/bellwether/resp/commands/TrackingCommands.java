@@ -7,14 +7,14 @@ import org.bellwether.api.Limits;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.ClientLine;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.ServedCommand.Trait;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.pubsub.PushConnection;
 import org.bellwether.resp.pubsub.Tracking;
 import org.bellwether.resp.pubsub.Tracking.Mode;
 import org.bellwether.resp.pubsub.Tracking.Options;
+import org.bellwether.resp.session.ClientLine;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.ServedCommand.Trait;
+import org.bellwether.resp.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /// The subcommands of `CLIENT` about cached keys. The errors and their order are those of Redis.
@@ -82,8 +82,8 @@ final class TrackingCommands {
             if (redirect != null)
                 throw new CommandError("ERR A client can only redirect to a single other client");
             long wanted = arguments.integer(at);
-            redirect = session.server().connections().stream()
-                    .filter(each -> each.session().id() == wanted
+            redirect = session.server().sessions().stream().map(Session::connection)
+                    .filter(each -> each.id() == wanted
                             && each.hasSameUser(session.connection()))
                     .findFirst()
                     .orElseThrow(() -> new CommandError(

@@ -22,13 +22,14 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.QueuedTransaction;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.scripts.ClientScript;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptCommands;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ParsedRequest;
+import org.bellwether.resp.session.QueuedTransaction;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.session.WatchedKey;
 import org.bellwether.resp.statistics.CommandTime;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ final class Transaction implements ReplyFormat {
     /// For the next command that is planned.
     private int database;
 
-    private Transaction(Session session, List<RespRequest> queued, List<WatchedKey> watches,
+    private Transaction(Session session, List<ParsedRequest> queued, List<WatchedKey> watches,
             NodeScripts scripts) {
         this.session = session;
         this.watches = watches;
@@ -82,7 +83,7 @@ final class Transaction implements ReplyFormat {
 
     /// Plans the next commands, and starts the transaction after the last one. A large one takes
     /// several turns of the loop.
-    private void plan(List<RespRequest> queued, RespRequest exec) {
+    private void plan(List<ParsedRequest> queued, RespRequest exec) {
         var node = session.server().node();
         // `SELECT` counts for the plans after it, but for the connection only when its reply is written.
         int selected = session.database();
@@ -116,7 +117,7 @@ final class Transaction implements ReplyFormat {
         }, 0, TimeUnit.NANOSECONDS);
     }
 
-    private static boolean needsScript(List<RespRequest> all, KeyValueStore store) {
+    private static boolean needsScript(List<ParsedRequest> all, KeyValueStore store) {
         var queued = all.stream().filter(each -> !(each.action() instanceof Action.Writes))
                 .toList();
         if (queued.stream()
@@ -128,7 +129,7 @@ final class Transaction implements ReplyFormat {
 
     /// Whether the commands only remove elements, and their replies can have some of a queue with
     /// redelivery. Only a script can keep those.
-    private static boolean mayPop(List<RespRequest> queued, Session session) {
+    private static boolean mayPop(List<ParsedRequest> queued, Session session) {
         var redelivery = session.server().node().redelivery();
         if (redelivery == null || !redelivery.coversScripts()) return false;
         boolean showsQueue = false;
@@ -146,14 +147,14 @@ final class Transaction implements ReplyFormat {
 
     /// The log carries the messages of a script, so they arrive in the same order as the writes. A
     /// subscription begins only with the reply, and must get the messages after it.
-    private static boolean publishesInLog(List<RespRequest> queued) {
-        return queued.stream().anyMatch(RespRequest::publishes)
+    private static boolean publishesInLog(List<ParsedRequest> queued) {
+        return queued.stream().anyMatch(ParsedRequest::publishes)
                 && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
     }
 
     /// The log gets only the writes of a script. So a read works there even if some nodes do not
     /// know its options.
-    private static boolean isNewerRead(RespRequest queued, KeyValueStore store) {
+    private static boolean isNewerRead(ParsedRequest queued, KeyValueStore store) {
         return queued.action() instanceof Action.Reads(HandledCommand read)
                 && !Capability.hasCommand(store, read, queued.arguments().allBytes());
     }
@@ -167,7 +168,7 @@ final class Transaction implements ReplyFormat {
         new Transaction(session, queued, watches, scripts).plan(queued, request);
     }
 
-    private Part part(RespRequest queued) {
+    private Part part(ParsedRequest queued) {
         var denial = queued.denial();
         if (denial != null) return new Part.Refused(denial.errorInTransaction());
         if (queued.name().equals(ScriptCommands.LOAD)) {

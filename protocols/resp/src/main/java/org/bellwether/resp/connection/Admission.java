@@ -46,4 +46,8 @@ final class Admission {
     void onIdle() {
         busyConnections--;
     }
+
+    int busyConnections() {
+        return busyConnections;
+    }
 }

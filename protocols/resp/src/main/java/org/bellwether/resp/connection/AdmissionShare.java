@@ -6,11 +6,14 @@ import org.bellwether.api.Outcome;
 import org.bellwether.frontend.Capability;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ParsedRequest;
+import org.jspecify.annotations.Nullable;
 
 /// The permits of one connection; see [Admission]. A permit is as large as the time that the store
 /// has reported for such requests. So a pipeline of quick commands stays full, however long the
 /// way to the leader is.
-public final class AdmissionShare {
+final class AdmissionShare {
     /// The estimate for a command that has not run yet, and whose work grows with the stored data.
     private static final long NEW_COMMAND_NANOS = Admission.WINDOW_NANOS / 32;
     /// The estimate for a script that has not run yet. It falls while such scripts turn out to be
@@ -27,35 +30,39 @@ public final class AdmissionShare {
         this.admission = admission;
     }
 
-    boolean hasPermitFor(RespRequest next) {
+    boolean hasPermitFor(ReceivedRequest next) {
         return heldNanos == 0 || admission.fitsIntoShare(heldNanos + costOf(next));
     }
 
     /// Only pipelined requests take a permit. Others run alone, and some of them block.
-    void takePermit(RespRequest request) {
+    void takePermit(ReceivedRequest request) {
         if (heldNanos == 0) admission.onBusy();
         request.permitNanos = costOf(request);
         heldNanos += request.permitNanos;
     }
 
     /// Called when a request has its outcome, or will get none.
-    void returnPermit(RespRequest request) {
+    void returnPermit(ReceivedRequest request, @Nullable Outcome outcome) {
         if (request.permitNanos == 0) return;
         heldNanos -= request.permitNanos;
         request.permitNanos = 0;
         if (heldNanos == 0) admission.onIdle();
-        if (!(request.outcome() instanceof Outcome.Applied) || isScript(request)) return;
+        if (!(outcome instanceof Outcome.Applied) || isScript(request)) return;
         estimates.add(request.name().hashCode(), request.executionNanos());
         admission.estimates.add(request.name().hashCode(), request.executionNanos());
     }
 
-    private long costOf(RespRequest request) {
+    long heldNanos() {
+        return heldNanos;
+    }
+
+    private long costOf(ReceivedRequest request) {
         return Admission.REQUEST_NANOS + Admission.BYTE_NANOS * request.bytes()
                 + (request.isExec() ? nanosOfTransaction(request) : nanosOf(request));
     }
 
     /// The other commands of a transaction report no times of their own.
-    private long nanosOfTransaction(RespRequest exec) {
+    private long nanosOfTransaction(ReceivedRequest exec) {
         long measured = measuredNanos(exec);
         long ofParts = 0;
         for (var queued : exec.session().multi().queued())
@@ -63,7 +70,7 @@ public final class AdmissionShare {
         return Math.max(measured, ofParts);
     }
 
-    private long nanosOf(RespRequest request) {
+    private long nanosOf(ParsedRequest request) {
         if (isScript(request)) return nanosOfScript(request);
         long measured = measuredNanos(request);
         if (measured != CostEstimates.UNKNOWN) return measured;
@@ -73,18 +80,18 @@ public final class AdmissionShare {
                 : NEW_COMMAND_NANOS;
     }
 
-    private long measuredNanos(RespRequest request) {
+    private long measuredNanos(ParsedRequest request) {
         int hash = request.name().hashCode();
         long nanos = estimates.nanosOf(hash);
         return nanos == CostEstimates.UNKNOWN ? admission.estimates.nanosOf(hash) : nanos;
     }
 
-    private static boolean isScript(RespRequest request) {
+    private static boolean isScript(ParsedRequest request) {
         return request.action() instanceof Action.RunsScript;
     }
 
     /// An older leader reports no times, and stops a script after about 40 ms.
-    private long nanosOfScript(RespRequest request) {
+    private long nanosOfScript(ParsedRequest request) {
         if (!request.session().server().has(Capability.SCRIPTS_AS_WRITES)) return 0;
         long nanos = estimates.nanosOf(hashOf(request.arguments()));
         return nanos == CostEstimates.UNKNOWN ? newScriptNanos : nanos;
@@ -93,7 +100,7 @@ public final class AdmissionShare {
     /// Takes the time for which a script has run, also within a transaction.
     ///
     /// @param call the command that names the script
-    public void onScriptRan(Arguments call, Duration time) {
+    void onScriptRan(Arguments call, Duration time) {
         int hash = hashOf(call);
         if (estimates.nanosOf(hash) == CostEstimates.UNKNOWN)
             newScriptNanos = Math.clamp((newScriptNanos + time.toNanos()) / 2, NEW_SCRIPT_NANOS_MIN,

@@ -14,6 +14,12 @@ import org.bellwether.frontend.security.User;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.permissions.Denial;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ClientLine;
+import org.bellwether.resp.session.RespNode;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.statistics.AclLog.Refused;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.bellwether.resp.statistics.CommandTime;
@@ -34,56 +40,73 @@ final class AnsweredRequests {
         this.statistics = node.statistics();
     }
 
+    /// Enters a request that the dispatcher has answered, refused or queued at once.
+    ///
     /// @param errors the number of errors in the reply
-    void add(RespRequest request, long errors, long nowNanos) {
-        statistics.counters().errors += errors;
-        request.connection().totals().commands++;
-        var ending = errors == 0 ? Ending.OK : endingWithErrors(request);
+    void addImmediate(ReceivedRequest request, long errors, long nowNanos) {
+        var ending = errors == 0 ? Ending.OK : Ending.REFUSED;
+        count(request, errors);
+        boolean isQueued = errors == 0 && request.joinsTransaction();
+        if (!isQueued) addToCommand(request, errors > 0, nowNanos);
+        if (errors > 0)
+            logIfDenied(request, request.session().multi().isOpen() ? "multi" : "toplevel");
+        port.requests().record(Operation.OTHER, ending, nowNanos - request.arrivedNanos());
+    }
+
+    /// @param errors the number of errors in the reply
+    void add(StartedRequest started, long errors, long nowNanos) {
+        var request = started.parsed();
+        var ending = errors == 0 ? Ending.OK : endingWithErrors(started);
+        count(request, errors);
         addToCommand(request, ending != Ending.OK, nowNanos);
-        if (errors > 0) addIfRefusedWrite(request);
+        if (ending != Ending.OK)
+            logIfDenied(request, "toplevel");
+        else if (request.session().server().keyspaceEvents().reportsMisses())
+            reportMisses(request, started.database());
+        if (errors > 0) addIfRefusedWrite(started);
         port.requests().record(operationOf(request), ending, nowNanos - request.arrivedNanos());
     }
 
-    private static Operation operationOf(RespRequest request) {
-        // The dispatcher has replied at once, so even a read or a write has not reached the store.
-        if (!request.isAnswered()) return Operation.OTHER;
+    private void count(ReceivedRequest request, long errors) {
+        statistics.counters().errors += errors;
+        request.session().connection().totals().commands++;
+    }
+
+    private static Operation operationOf(ReceivedRequest request) {
         // This runs for every reply, and a switch over the types is slower.
         if (request.action() instanceof Action.Reads) return Operation.READ;
         if (request.action() instanceof Action.Writes) return Operation.WRITE;
         return request.hasEffectsInReply() ? Operation.TRANSACTION : Operation.OTHER;
     }
 
-    private static Ending endingWithErrors(RespRequest request) {
+    private static Ending endingWithErrors(StartedRequest request) {
         return switch (request.outcome()) {
             case Outcome.NotLeader _, Outcome.Overloaded _ -> Ending.UNAVAILABLE;
             case Outcome.Unknown _ -> Ending.UNKNOWN;
             // The errors are those of single commands of the transaction.
-            case Outcome.Applied _ when request.isExec() -> Ending.OK;
+            case Outcome.Applied _ when request.parsed().isExec() -> Ending.OK;
             case null, default -> Ending.REFUSED;
         };
     }
 
-    private void addIfRefusedWrite(RespRequest request) {
-        var excess = request.excessOfWrite();
-        if (excess != null) port.refusedWrites().add(excess);
+    private void addIfRefusedWrite(StartedRequest request) {
+        if ((request.writes() || request.parsed().hasEffectsInReply())
+                && request.outcome() instanceof Outcome.Refused(Refusal.OverLimit excess))
+            port.refusedWrites().add(excess.toString());
         if (request.outcome() instanceof Outcome.Refused(Refusal.StorageFull _))
             port.refusedWrites().addWithoutSpace();
     }
 
-    private void addToCommand(RespRequest request, boolean hasFailed, long nowNanos) {
+    private void addToCommand(ReceivedRequest request, boolean hasFailed, long nowNanos) {
         var command = request.command();
         if (command == null) {
             var named = request.session().server().commands().find(request.arguments());
             if (named != null) statistics.commands().onRejected(named.name());
             return;
         }
-        if (request.isQueued()) return;
-        var session = request.session();
-        add(session, command, request.arguments(),
+        add(request.session(), command, request.arguments(),
                 CommandTime.ofNanos(request.executionNanos(), nowNanos - request.startedNanos()),
                 hasFailed);
-        if (hasFailed) logIfDenied(request, command);
-        if (!hasFailed && session.server().keyspaceEvents().reportsMisses()) reportMisses(request);
     }
 
     /// Enters a command that has run for so long.
@@ -99,9 +122,10 @@ final class AnsweredRequests {
         }
     }
 
-    private void logIfDenied(RespRequest request, ServedCommand command) {
+    private void logIfDenied(ReceivedRequest request, String context) {
         var session = request.session();
-        var context = session.multi().isOpen() && !request.isAnswered() ? "multi" : "toplevel";
+        var command = request.command();
+        if (command == null) return;
         var refused = switch (statistics.commands().lastCode()) {
             case "WRONGPASS" -> new Refused("auth", context, "AUTH", userIn(request.arguments()));
             case "NOPERM" -> {
@@ -122,9 +146,8 @@ final class AnsweredRequests {
         return User.DEFAULT;
     }
 
-    private void reportMisses(RespRequest request) {
+    private void reportMisses(ReceivedRequest request, int database) {
         var session = request.session();
-        int database = request.database();
         request.readKeys().limit(MISSES_MAX).forEach(key -> node.store().read(
                 CommandPlan.inDatabase(database, new Read.Count(List.of(key))), Consistency.LOCAL,
                 RespRequest.TIMEOUT, outcome -> {

@@ -11,11 +11,13 @@ import org.bellwether.api.WaitingCall;
 final class BlockingStep extends StoreStep {
     private final WaitingCall call;
     private final StoreRequest attempt;
+    private final Runnable restart;
 
-    BlockingStep(RespRequest request, WaitingCall call) {
+    BlockingStep(StartedRequest request, WaitingCall call, Runnable restart) {
         super(request);
         this.call = call;
-        this.attempt = request.mayWrite() ? call.asCommand() : call.asRead();
+        this.restart = restart;
+        this.attempt = request.parsed().mayWrite() ? call.asCommand() : call.asRead();
     }
 
     @Override
@@ -52,7 +54,7 @@ final class BlockingStep extends StoreStep {
 
     @Override
     void run() {
-        connection().restartFrom(request);
+        restart.run();
     }
 
     @Override

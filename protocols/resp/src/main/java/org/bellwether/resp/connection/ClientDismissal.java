@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.bellwether.api.NodeView;
 import org.bellwether.frontend.connections.ClientPort;
+import org.bellwether.resp.session.RespNode;
 
 /// Closes the connections of one port when their clients must continue with another node.
 /// Subscribers stay while they get their messages, one of which may name the new leader.
@@ -61,14 +62,14 @@ public final class ClientDismissal {
 
     private void retireWorkers() {
         for (var connection : port.connections())
-            if (connection.pops().isWorker()) connection.retire();
+            if (connection.parts().pops().isWorker()) connection.retire();
     }
 
     boolean dismissesWorkers() {
         return dismissesWorkers || isNodeGoing || isQuorumEnding();
     }
 
-    boolean isQuorumEnding() {
+    private boolean isQuorumEnding() {
         var redelivery = respNode.redelivery();
         return redelivery != null && redelivery.isQuorumEnding();
     }
@@ -90,7 +91,7 @@ public final class ClientDismissal {
     private void closeQuietConnections() {
         if (!isNodeGoing) return;
         scheduleQuietCheck();
-        dismiss(connection -> !connection.isEnding()
+        dismiss(connection -> !connection.parts().life().isEnding()
                 && (connection.isQuiet() || isLate() && connection.hasRequests()));
     }
 
@@ -120,15 +121,14 @@ public final class ClientDismissal {
             var subscriptions = connection.session().subscriptions();
             if (!subscriptions.isEmpty()) subscriptions.onGap(true);
             // The outcome of a pop in progress may stay unknown until the fault ends.
-            if (connection.pops().hasBlockingPop()) connection.close();
+            if (connection.parts().pops().hasBlockingPop()) connection.close();
         }
     }
 
     private void dismiss(Predicate<RespConnection> isDue) {
         for (var connection : port.connections()) {
             if (connection.session().isListening() || !isDue.test(connection)) continue;
-            connection.dismiss();
-            connection.blocking().onRetired();
+            connection.sendAway();
         }
     }
 }

@@ -2,6 +2,7 @@ package org.bellwether.resp.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -18,6 +20,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.frontend.Capability;
+import org.bellwether.frontend.connections.ClientSocket;
 import org.bellwether.jobs.CeleryMessages;
 import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.jobs.PopForm;
@@ -29,6 +32,10 @@ import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestPart;
+import org.bellwether.resp.session.CeleryDetector;
+import org.bellwether.resp.session.ParsedRequest;
+import org.bellwether.resp.session.PoppingScript;
+import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
 
 /// Tells [PopTracker] what becomes of the replies to one connection's pops.
@@ -36,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// Any script may turn out to be a pop. A scheduler moves its jobs with further commands, and a
 /// pool lends its connection to workers in between. So only the same script confirms such a pop.
 final class ConnectionPops {
-    private static final Outcome STOPPING = new Outcome.Overloaded(Outcome.Busy.NOT_READY,
+    static final Outcome DISMISSED = new Outcome.Overloaded(Outcome.Busy.NOT_READY,
             "the node is stopping");
     /// For how long a pop waits for confirmations at a limit, before it runs without protection.
     private static final long LIMIT_WAIT_NANOS = Duration.ofMillis(100).toNanos();
@@ -44,9 +51,12 @@ final class ConnectionPops {
     private static final int HELD_SCRIPT_BYTES_MAX = 16 * 1024;
 
     private final RespPortState server;
-    private final RespConnection connection;
+    private final Lifecycle life;
+    private final PortTurns.Turn turn;
+    private final BooleanSupplier dismissesPop;
+    private final CeleryDetector celery = new CeleryDetector();
     /// The pops whose replies are not written yet.
-    private final Map<RespRequest, RunningPop> running = new HashMap<>();
+    private final Map<ParsedRequest, RunningPop> running = new HashMap<>();
     /// The pops whose replies are in the connection's buffer.
     private final List<TrackedPop> written = new ArrayList<>(0);
     private final HeldElements held = new HeldElements();
@@ -58,7 +68,7 @@ final class ConnectionPops {
     private int poppingScript;
     /// The job that a worker of Celery records in its present transaction.
     private long recordedTag = CeleryMessages.NO_TAG;
-    private boolean isClientGone;
+    private boolean hasSentPop;
     private boolean hasDroppedRequest;
     private boolean checksLimit;
 
@@ -66,9 +76,28 @@ final class ConnectionPops {
     private record RunningPop(TrackedPop delivery, ToIntFunction<Bytes> keptBytes,
             boolean mayTakeTokens) {}
 
-    ConnectionPops(RespPortState server, RespConnection connection) {
+    /// @param dismissesPop returns true, and ends the connection, if the node is stopping
+    ConnectionPops(RespPortState server, Lifecycle life, PortTurns.Turn turn,
+            BooleanSupplier dismissesPop) {
         this.server = server;
-        this.connection = connection;
+        this.life = life;
+        this.turn = turn;
+        this.dismissesPop = dismissesPop;
+    }
+
+    boolean isCelery() {
+        return celery.isCelery();
+    }
+
+    /// Whether the client has sent a request that [may take a job][#mayTakeJob].
+    boolean hasSentPop() {
+        return hasSentPop;
+    }
+
+    /// Redelivery need not cover it.
+    boolean mayTakeJob(ParsedRequest request) {
+        return isPop(request) || isPoppingScript(request)
+                || (request.mayBlock() && request.mayWrite());
     }
 
     /// Whether the client has popped with redelivery.
@@ -78,10 +107,12 @@ final class ConnectionPops {
 
     /// Whether a blocking pop is running whose elements return if the connection closes.
     boolean hasBlockingPop() {
-        return running.keySet().stream().anyMatch(RespRequest::mayBlock);
+        return running.keySet().stream().anyMatch(ParsedRequest::mayBlock);
     }
 
-    void onRequest(RespRequest request) {
+    void onRequest(ParsedRequest request) {
+        celery.onRequest(request.arguments());
+        hasSentPop = hasSentPop || mayTakeJob(request);
         boolean overlaps = !running.isEmpty() || hasWritten();
         if (recipient != null && isPop(request)) recipient.onNextPop(overlaps);
         if (scriptRecipient != null && request.hasEffectsInReply()
@@ -93,31 +124,31 @@ final class ConnectionPops {
         }
     }
 
-    private void reportRecord(RespRequest exec) {
+    private void reportRecord(@Nullable Outcome ofExec) {
         var redelivery = server.node().redelivery();
-        if (redelivery != null && exec.outcome() instanceof Outcome.Applied)
+        if (redelivery != null && ofExec instanceof Outcome.Applied)
             redelivery.onJobRecorded(recordedTag);
         recordedTag = CeleryMessages.NO_TAG;
     }
 
-    private static boolean isPop(RespRequest request) {
+    private static boolean isPop(ParsedRequest request) {
         return request.queueRole().isPop();
     }
 
-    boolean isPoppingScript(RespRequest request) {
+    private boolean isPoppingScript(ParsedRequest request) {
         return poppingScript != 0 && request.hasEffectsInReply()
                 && identityOf(request) == poppingScript;
     }
 
     /// Returns an odd hash of a script's text or name. All transactions count as one script.
-    private static int identityOf(RespRequest request) {
+    private static int identityOf(ParsedRequest request) {
         return request.isExec() ? 1 : Arrays.hashCode(request.arguments().raw(1)) << 1 | 1;
     }
 
     /// Whether a request must wait a moment, because redelivery has no room for its elements.
-    boolean holds(@Nullable RespRequest request) {
+    boolean holds(ReceivedRequest request) {
         var redelivery = server.node().redelivery();
-        if (request == null || redelivery == null || !redelivery.isFull()
+        if (redelivery == null || !redelivery.isFull()
                 || server.nowNanos() - request.arrivedNanos() >= LIMIT_WAIT_NANOS)
             return false;
         boolean isCovered = isPop(request)
@@ -127,20 +158,20 @@ final class ConnectionPops {
             checksLimit = true;
             var _ = server.node().loop().schedule(() -> {
                 checksLimit = false;
-                connection.activate();
+                turn.request();
             }, LIMIT_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
         return true;
     }
 
-    /// Returns the call that the store gets for a request; null if this has answered the request.
+    /// Returns the call that the store gets for a request; null if it is [#DISMISSED].
     @Nullable
-    StoreCall begin(RespRequest request, StoreCall call) {
+    StoreCall begin(ParsedRequest request, StoreCall call) {
         var redelivery = server.node().redelivery();
-        if (redelivery == null || request.isMute() || !redelivery.covers(call)) return call;
-        if (dismisses(request)) return null;
+        if (redelivery == null || !redelivery.covers(call)) return call;
+        if (dismissesPop.getAsBoolean()) return null;
         if (recipient == null) recipient = redelivery.newRecipient();
-        var library = connection.isCelery()
+        var library = isCelery()
                 ? LibraryQueue.CELERY
                 : LibraryQueue.of(call.keys(), PopForm.of(call.signature(), request.queueRole()));
         boolean dropsJobs = library != null && library.client() == LibraryQueue.Client.DROPS_JOBS;
@@ -154,14 +185,14 @@ final class ConnectionPops {
         return delivery.keeping(call);
     }
 
-    /// Returns the write for a script; null if this has answered the request.
+    /// Returns the write for a script; null if it is [#DISMISSED].
     @Nullable
-    Command begin(RespRequest request, PoppingScript script) {
+    Command begin(ParsedRequest request, PoppingScript script) {
         var redelivery = server.node().redelivery();
-        if (redelivery == null || request.isMute() || !redelivery.coversScripts())
+        if (redelivery == null || !redelivery.coversScripts())
             return script.asWrite(List.of());
         boolean isPop = isPoppingScript(request);
-        if (isPop && dismisses(request)) return null;
+        if (isPop && dismissesPop.getAsBoolean()) return null;
         if (scriptRecipient == null) scriptRecipient = redelivery.newRecipient();
         var delivery = scriptRecipient.begin(script.maySchedule() ? Risk.IF_SCHEDULER : Risk.NONE);
         if (delivery == null) {
@@ -169,7 +200,7 @@ final class ConnectionPops {
             return script.asWrite(List.of());
         }
         // A large transaction is planned in several turns, and can outlast its connection.
-        if (connection.isOpen())
+        if (!life.isClosed())
             running.put(request, new RunningPop(delivery, script::keptBytesIn, true));
         else
             delivery.abandon();
@@ -178,8 +209,9 @@ final class ConnectionPops {
         return script.asWrite(ids);
     }
 
-    /// Returns a write that also cancels the kept elements which this one pushes back.
-    Command withPushBack(RespRequest request, Command write) {
+    /// Returns a write that also cancels the kept elements which this one pushes back. A single
+    /// command becomes the first step of a transaction.
+    Command withPushBack(ParsedRequest request, Command write) {
         if (held.isEmpty() || !(request.queueRole() == QueueRole.LIST_PUSH
                 || write instanceof Command.Transaction))
             return write;
@@ -199,21 +231,11 @@ final class ConnectionPops {
         steps.add(Objects.requireNonNull(server.node().redelivery()).cancellingPushed(pops));
         var cancelling = new Command.Transaction(whole.watches(), steps);
         if (server.store().writeLimits().check(cancelling) != null) return write;
-        if (!(write instanceof Command.Transaction)) request.expectFirstStep();
         return cancelling;
     }
 
-    /// Closes the connection in place of a pop while the node stops.
-    private boolean dismisses(RespRequest pop) {
-        if (!server.dismissal().dismissesWorkers()) return false;
-        connection.retire();
-        connection.endAfterThis();
-        pop.accept(STOPPING);
-        return true;
-    }
-
-    /// Like [#begin(RespRequest, StoreCall)], for any command.
-    Command.@Nullable Plain begin(RespRequest request, Command.Plain command) {
+    /// Like [#begin(ParsedRequest, StoreCall)], for any command.
+    Command.@Nullable Plain begin(ParsedRequest request, Command.Plain command) {
         if (!isPop(request)) return command;
         var part = RequestPart.of(command);
         var call = begin(request, Objects.requireNonNull(part.call()));
@@ -223,51 +245,58 @@ final class ConnectionPops {
     }
 
     /// Called for a request that has had no effect, and starts again.
-    void abandon(RespRequest request) {
+    void abandon(ParsedRequest request) {
         var pop = running.remove(request);
         if (pop != null) pop.delivery.abandon();
     }
 
+    /// Whether the quorum ends too soon to confirm what this request takes. Only its reply shows that
+    /// a new connection's script is a pop.
+    boolean isTooLate(ParsedRequest request) {
+        var redelivery = server.node().redelivery();
+        return request.hasEffectsInReply() && redelivery != null && redelivery.isQuorumEnding();
+    }
+
     /// Called before each reply is written.
     ///
-    /// @param isSilent whether the connection drops its replies
-    /// @return whether it must drop this one, because the elements in it return to their queue
-    boolean withholds(RespRequest request, boolean isSilent) {
-        if (recordedTag != CeleryMessages.NO_TAG && request.isExec()) reportRecord(request);
-        if (running.isEmpty()
-                || !(running.remove(
-                        request) instanceof RunningPop(var delivery, var bytes, var mayTakeTokens))
-                || !delivery.answered(request.outcome(), bytes))
-            return false;
+    /// @param mayDeliver whether the client may get elements
+    /// @return whether the reply must be dropped, because the elements in it return to their queue
+    boolean withholds(ParsedRequest request, @Nullable Outcome outcome, boolean mayDeliver) {
+        if (recordedTag != CeleryMessages.NO_TAG && request.isExec()) reportRecord(outcome);
+        var pop = running.isEmpty() ? null : running.remove(request);
+        if (pop == null || !pop.delivery.answered(outcome, pop.keptBytes)) return false;
+        var delivery = pop.delivery;
         if (request.hasEffectsInReply()) poppingScript = identityOf(request);
-        // Only its reply shows that a new connection's script is a pop.
-        boolean isTooLate = request.hasEffectsInReply() && server.dismissal().isQuorumEnding();
-        if (isTooLate) connection.endSilently();
-        if (isSilent || isClientGone || isTooLate) {
+        if (!mayDeliver) {
             delivery.abandon();
             return true;
         }
         written.add(delivery);
-        if (request.outcome() instanceof Outcome.Applied(Result.Output(var reply), var _)) {
+        if (outcome instanceof Outcome.Applied(Result.Output(var reply), var _)) {
             long tag = isPop(request) ? CeleryMessages.tagInReply(reply) : CeleryMessages.NO_TAG;
             if (tag != CeleryMessages.NO_TAG)
                 delivery.onCeleryMessage(
                         CeleryMessages.isTask(reply) ? tag : CeleryMessages.NO_TAG);
-            else if (mayTakeTokens && server.has(Capability.PUSH_BACK))
+            else if (pop.mayTakeTokens && server.has(Capability.PUSH_BACK))
                 hold(request, delivery, reply);
         }
         return false;
     }
 
     /// A scheduler pushes each job of its pop, and the leader would search that pop for each.
-    private void hold(RespRequest request, TrackedPop pop, Bytes reply) {
+    private void hold(ParsedRequest request, TrackedPop pop, Bytes reply) {
         if (isPop(request))
             held.add(pop, reply);
         else if (reply.length() <= HELD_SCRIPT_BYTES_MAX) held.add(pop, null);
     }
 
-    /// See [PopTracker#onRequestDropped].
+    /// Celery records each job through another connection than the one that pops.
     void onRequestDropped() {
+        if (isCelery() && !hasSentPop) onJobAtRisk();
+    }
+
+    /// See [PopTracker#onRequestDropped].
+    void onJobAtRisk() {
         var redelivery = server.node().redelivery();
         if (redelivery != null && !hasDroppedRequest) redelivery.onRequestDropped();
         hasDroppedRequest = true;
@@ -278,17 +307,16 @@ final class ConnectionPops {
     }
 
     /// Sends the connection's buffer, and reports the result for the pops in it.
-    ChannelFuture send(ByteBuf replies) {
-        if (written.isEmpty()) return connection.context().writeAndFlush(replies);
+    ChannelFuture send(ChannelHandlerContext context, ByteBuf replies) {
+        if (written.isEmpty()) return context.writeAndFlush(replies);
         var sending = List.copyOf(written);
         written.clear();
-        return connection.socket().send(connection.context(), replies, write -> sending
+        return ClientSocket.of(context.channel()).send(context, replies, write -> sending
                 .forEach(write.isSuccess() ? TrackedPop::sent : TrackedPop::abandon));
     }
 
     /// A client that has closed its sending side looks the same as one that has died.
     void onClientGone() {
-        isClientGone = true;
         if (recipient != null) recipient.close();
         if (scriptRecipient != null) scriptRecipient.close();
     }

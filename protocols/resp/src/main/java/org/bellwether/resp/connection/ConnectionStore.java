@@ -17,6 +17,7 @@ import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.request.OrderedRequest;
 import org.bellwether.request.RequestOrder;
+import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
 
 /// The store as one connection uses it: in the order that [RequestOrder] decides, with the client's
@@ -31,7 +32,7 @@ final class ConnectionStore implements RequestOrder.Host {
     private static final int COSTLY_VALUE_BYTES = 4 * 1024;
 
     private final RespPortState server;
-    private final RespConnection connection;
+    private final ConnectionParts parts;
     private final ClientWrites writes;
     private final ClientQuota quota;
     private final ReadWindow window;
@@ -42,8 +43,7 @@ final class ConnectionStore implements RequestOrder.Host {
     /// The leader's time for the last sequence, until its replies are written.
     private long sequenceMillis;
     /// The latest request that may take a job, until its reply is written.
-    private @Nullable RespRequest lastPop;
-    private boolean isWorker;
+    private @Nullable StartedRequest lastPop;
     /// The size of the last values that a write has returned.
     private long returnedBytes;
     private long arrivedRequests;
@@ -52,14 +52,27 @@ final class ConnectionStore implements RequestOrder.Host {
     private long confirmedRequests;
     private long repliedNanos;
 
-    ConnectionStore(RespPortState server, RespConnection connection, ClientWrites writes,
-            ClientQuota quota) {
-        this.server = server;
+    ConnectionStore(ConnectionParts parts) {
+        this.server = parts.server();
         this.repliedNanos = server.nowNanos();
-        this.connection = connection;
-        this.writes = writes;
-        this.quota = quota;
+        this.parts = parts;
+        this.writes = parts.writes();
+        this.quota = parts.quota();
         this.window = new ReadWindow(server.bounds(), server.memory());
+    }
+
+    ConnectionParts parts() {
+        return parts;
+    }
+
+    /// Numbers the next request.
+    void onArrived(ReceivedRequest request) {
+        request.onArrived(++arrivedRequests, parts.input().lastReadNanos());
+    }
+
+    void add(StoreStep step) {
+        if (step.request.writes() && step.request.mayTakeJob()) lastPop = step.request;
+        order.add(step);
     }
 
     RequestOrder order() {
@@ -75,15 +88,15 @@ final class ConnectionStore implements RequestOrder.Host {
     }
 
     /// Whether a started request may have reached the store, or is still being planned.
-    boolean mayHave(RespRequest request) {
+    boolean mayHave(StartedRequest request) {
         var step = request.step();
         return step == null || !step.isPaused() || step.runsByItself() || order.awaitsSequence();
     }
 
     void onReplied(StoreStep step) {
-        window.onReplied(step.windowKeys(), step.request.resultBytes);
+        window.onReplied(step.windowKeys(), step.request.parsed().resultBytes);
         if (step instanceof WriteStep && step.kind() == OrderedRequest.Kind.EXCLUSIVE)
-            returnedBytes = step.request.resultBytes;
+            returnedBytes = step.request.parsed().resultBytes;
         order.onReplied();
     }
 
@@ -99,11 +112,11 @@ final class ConnectionStore implements RequestOrder.Host {
         lastPop = null;
     }
 
-    void afterReply(RespRequest request) {
+    void afterReply(StartedRequest request) {
         noteOutcome(request.outcome());
-        if (confirmedRequests > 0 && !request.readsAlone()) confirmedRequests = 0;
+        if (confirmedRequests > 0 && !request.parsed().readsAlone()) confirmedRequests = 0;
         if (request.equals(lastPop)) lastPop = null;
-        repliedNanos = server.turnNanos();
+        repliedNanos = parts.turn().nanos();
         if (order.isIdle()) sequenceMillis = 0;
     }
 
@@ -118,7 +131,7 @@ final class ConnectionStore implements RequestOrder.Host {
         if (next instanceof StoreStep step && step.isPaused()) return false;
         if (writes.isHeld() || (!isFirst && quota.isFull(writes.expectedBytes()))) return false;
         return next.kind() != OrderedRequest.Kind.READ
-                || (window.hasRoom() && !connection.isClogged());
+                || (window.hasRoom() && !parts.output().isClogged());
     }
 
     /// Three rare features need each read to run on this node, between its neighbours. With
@@ -127,7 +140,7 @@ final class ConnectionStore implements RequestOrder.Host {
     /// key.
     @Override
     public boolean allowsSequences() {
-        var session = connection.session();
+        var session = parts.session();
         return !session.tracking().sparesOwnWrites() && session.reads().touchKeys()
                 && !server.keyspaceEvents().reportsMisses() && !isLeaderless() && !isPaused()
                 && server.has(Capability.SEQUENCES);
@@ -177,7 +190,7 @@ final class ConnectionStore implements RequestOrder.Host {
                         && !steps.outcomes().isEmpty())
                     sequenceMillis = steps.clockMillis();
                 done.accept(outcome);
-                connection.activate();
+                parts.turn().request();
             }
         });
     }
@@ -198,7 +211,7 @@ final class ConnectionStore implements RequestOrder.Host {
     }
 
     void read(Read read, Duration timeout, Consumer<? super Outcome> caller) {
-        var reads = connection.session().reads();
+        var reads = parts.session().reads();
         var consistency = reads.next();
         if (consistency instanceof Consistency.Linearizable && isLeaderless())
             caller.accept(NO_LEADER);
@@ -206,12 +219,12 @@ final class ConnectionStore implements RequestOrder.Host {
             reads.start(() -> read(read, consistency, timeout, caller));
     }
 
-    /// Reads for a request that [reads alone][RespRequest#readsAlone]. A linearizable read proves
+    /// Reads for a request that [reads alone][ReceivedRequest#readsAlone]. A linearizable read proves
     /// that this node has every write that was acknowledged before it. So the further pages of a
     /// scan, and the requests that were waiting behind it, need not ask the leader again.
-    void readAlone(RespRequest request, Read read, Consumer<? super Outcome> done) {
-        var reads = connection.session().reads();
-        if (reads.areLinearizable() && request.number <= confirmedRequests) {
+    void readAlone(StartedRequest request, Read read, Consumer<? super Outcome> done) {
+        var reads = parts.session().reads();
+        if (reads.areLinearizable() && request.parsed().number() <= confirmedRequests) {
             reads.start(
                     () -> read(read, Consistency.LOCAL, request.timeout(), request.caller(done)));
             return;
@@ -238,43 +251,18 @@ final class ConnectionStore implements RequestOrder.Host {
 
     // A client that leaves.
 
-    void onArrived(RespRequest request) {
-        request.number = ++arrivedRequests;
-        isWorker = isWorker || isPop(request);
-    }
-
-    boolean hasPopped() {
-        return isWorker;
-    }
-
-    void onWrite(RespRequest request) {
-        if (isPop(request)) lastPop = request;
-    }
-
-    boolean isPop(RespRequest request) {
-        return request.queueRole().isPop() || connection.pops().isPoppingScript(request)
-                || request.isPoppingExec() || (request.mayBlock() && request.mayWrite());
-    }
-
-    /// If the client has left, the first reply resets its connection, which drops the commands that
-    /// the store does not have yet. Before a pop, that is wanted.
-    boolean delaysReplies(boolean hasUnstarted) {
-        return writes.hasInputEnded() && !isWorker && !quota.hasLargeReplies()
-                && (hasUnstarted || order.hasRequestsToStart());
-    }
-
     /// See [PatientCaller#isCancelled]. As in Redis, a client may send a write and leave.
-    boolean drops(@Nullable RespRequest request, boolean isRepeat) {
+    boolean drops(@Nullable StartedRequest request, boolean isRepeat) {
         return order.isHalted() || (writes.hasInputEnded() && (isRepeat || wouldLoseJob(request)));
     }
 
     /// A client that has closed only its sending side looks like one that has died, until a reply
     /// makes the latter reset the connection.
-    private boolean wouldLoseJob(@Nullable RespRequest pop) {
-        if (pop == null || pop.isAnswered() || !isPop(pop)) return false;
+    private boolean wouldLoseJob(@Nullable StartedRequest pop) {
+        if (pop == null || pop.isAnswered() || !pop.mayTakeJob()) return false;
         long seenNanos = writes.isClosed()
-                ? pop.arrivedNanos()
-                : Math.max(pop.arrivedNanos(), repliedNanos);
+                ? pop.parsed().arrivedNanos()
+                : Math.max(pop.parsed().arrivedNanos(), repliedNanos);
         long waitedNanos = server.nowNanos() - seenNanos;
         return waitedNanos > (writes.hasGivenUp(seenNanos)
                 ? GracefulClose.QUIET.toNanos()

@@ -6,32 +6,22 @@ import org.bellwether.frontend.connections.HandshakeAge;
 
 /// Decides when a connection is closed because its client does not send, read, log in or disconnect in time.
 final class ConnectionTimeouts {
-    private final RespConnection connection;
+    private static final Duration SECURE_LOGIN_MAX = Duration.ofSeconds(10);
+
+    private final ConnectionParts parts;
     private final RequestReader reader;
     private final PendingRequests pending;
     private final GracefulClose gracefulClose;
 
-    private long lastReadNanos;
     /// Whether the client does not read its replies, and since when.
     private boolean stalled;
     private long stalledSinceNanos;
 
-    ConnectionTimeouts(RespConnection connection, RequestReader reader, PendingRequests pending,
-            GracefulClose gracefulClose) {
-        this.connection = connection;
+    ConnectionTimeouts(ConnectionParts parts, RequestReader reader, PendingRequests pending) {
+        this.parts = parts;
         this.reader = reader;
-        this.lastReadNanos = connection.nowNanos();
         this.pending = pending;
-        this.gracefulClose = gracefulClose;
-    }
-
-    /// Called when bytes arrive, and after a time in which the client had to wait for the server.
-    void restartSilence() {
-        lastReadNanos = connection.nowNanos();
-    }
-
-    long lastReadNanos() {
-        return lastReadNanos;
+        this.gracefulClose = parts.input().gracefulClose();
     }
 
     void onWritabilityChanged() {
@@ -42,27 +32,35 @@ final class ConnectionTimeouts {
     ///
     /// @param idleTimeout zero for none
     boolean isExceeded(long nowNanos, Duration idleTimeout) {
-        var channel = connection.channel();
-        var session = connection.session();
+        var channel = parts.output().channel();
+        var session = parts.session();
         var bounds = session.server().bounds();
         long silenceMax = bounds.silence().toNanos();
         if (!gracefulClose.isDiscardingInput() && !channel.isWritable() && !stalled) {
             stalled = true;
             stalledSinceNanos = nowNanos;
         }
+        long lastReadNanos = parts.input().lastReadNanos();
         long silence = nowNanos - lastReadNanos;
-        boolean partialRequest = reader.isUnderway() && connection.socket().isReading()
+        boolean partialRequest = reader.isUnderway() && parts.input().isReading()
                 && silence > silenceMax;
         boolean idle = !idleTimeout.isZero() && !session.isListening() && pending.isEmpty()
-                && !reader.hasUnparsed() && !connection.writes().stopsReading()
+                && !reader.hasUnparsed() && !parts.writes().stopsReading()
                 && silence > idleTimeout.toNanos();
         boolean ignoresReplies = stalled && nowNanos - stalledSinceNanos > silenceMax
-                && (connection.isEnding() || silence > silenceMax);
-        long loginMax = session.server().loginTimeout(connection.checksPassword()).toNanos();
+                && (parts.life().isEnding() || silence > silenceMax);
+        long loginMax = loginTimeout().toNanos();
         boolean unauthenticated = session.auth().unauthenticatedNanos(nowNanos) > loginMax
                 && HandshakeAge.nanos(channel, nowNanos) > loginMax;
         boolean lingered = gracefulClose.isTimedOut(nowNanos, lastReadNanos, bounds.linger(),
                 bounds.silence());
         return partialRequest || idle || ignoresReplies || unauthenticated || lingered;
+    }
+
+    /// Returns how long a connection may stay without a login.
+    private Duration loginTimeout() {
+        var usual = parts.server().bounds().authTimeout();
+        boolean isShort = parts.server().security().requiresLogin() && !reader.checksPassword();
+        return isShort && SECURE_LOGIN_MAX.compareTo(usual) < 0 ? SECURE_LOGIN_MAX : usual;
     }
 }

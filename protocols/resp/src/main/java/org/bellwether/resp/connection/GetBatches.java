@@ -21,12 +21,15 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RespWriter;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.statistics.CommandTime;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the loops of the sockets answer `GET`. They parse the requests, and write the replies.
 /// The node's loop confirms the reads of a turn together, and looks up their keys, because the tables
-/// have one thread. It creates no [RespRequest] and no reply.
+/// have one thread. It creates no [ReceivedRequest] and no reply.
 ///
 /// Only the plain case is served here. For anything else, such as an error, a large value or a slow
 /// disk, the connection gets its bytes back and handles them as usual. That is safe, because a read
@@ -49,38 +52,38 @@ final class GetBatches {
 
     /// The requests of one connection, and their results.
     private static final class Gets {
-        final RespConnection connection;
+        final BatchedGets connection;
         final ReceivedBytes received;
         final long arrivedNanos;
         final boolean isResp3;
         final List<Result> results;
         long valueBytes;
 
-        Gets(RespConnection connection, ReceivedBytes received, long arrivedNanos) {
+        Gets(BatchedGets connection, ReceivedBytes received, long arrivedNanos) {
             this.connection = connection;
             this.received = received;
             this.arrivedNanos = arrivedNanos;
-            this.isResp3 = connection.isResp3();
+            this.isResp3 = connection.parts().session().isResp3();
             this.results = new ArrayList<>(received.requests().size());
         }
 
         /// Called on the socket's loop.
         long send() {
-            var ctx = connection.context();
+            var ctx = connection.parts().output().context();
             var out = new RespWriter(ctx.alloc());
             out.setResp3(isResp3);
             for (var result : results)
                 ReplyFormats.VALUE.applied(result, out);
             int bytes = out.pendingBytes();
-            connection.totals().sentBytes.addAndGet(bytes);
+            connection.parts().session().connection().totals().sentBytes.addAndGet(bytes);
             var _ = ctx.writeAndFlush(out.take(), ctx.voidPromise());
             return bytes;
         }
     }
 
     /// Takes the requests of an idle connection, if they need nothing but their values.
-    boolean add(RespConnection connection, ReceivedBytes received, long arrivedNanos) {
-        var session = connection.session();
+    boolean add(BatchedGets connection, ReceivedBytes received, long arrivedNanos) {
+        var session = connection.parts().session();
         var node = server.node();
         if (!session.isPlain() || server.config().cluster() || node.monitors().isActive()
                 || node.pause().isActive() || server.keyspaceEvents().reportsMisses()
@@ -88,7 +91,7 @@ final class GetBatches {
             return false;
         for (var request : received.requests())
             if (get.denial(session.access(), session, request.arguments()) != null) return false;
-        if (waiting.isEmpty()) server.loop().execute(this::confirm);
+        if (waiting.isEmpty()) node.loop().execute(this::confirm);
         waiting.computeIfAbsent(session.reads().next(), _ -> new ArrayList<>())
                 .add(new Gets(connection, received, arrivedNanos));
         return true;
@@ -107,20 +110,21 @@ final class GetBatches {
         long nowNanos = server.nowNanos();
         for (var gets : batch) {
             var connection = gets.connection;
-            if (!connection.awaitsBatch(gets.received)) continue;
+            if (!connection.awaits(gets.received)) continue;
             if (confirmation instanceof Outcome.Applied && lookUp(gets)) {
                 count(gets, nowNanos);
-                byLoop.computeIfAbsent(connection.channel().eventLoop(), _ -> new ArrayList<>())
+                byLoop.computeIfAbsent(connection.parts().output().channel().eventLoop(),
+                        _ -> new ArrayList<>())
                         .add(gets);
             } else {
-                connection.onBatchRefused(confirmation);
+                connection.onRefused(confirmation);
             }
         }
         byLoop.forEach(this::send);
     }
 
     private boolean lookUp(Gets gets) {
-        var session = gets.connection.session();
+        var session = gets.connection.parts().session();
         var requests = gets.received.requests();
         var keys = new ArrayList<Bytes>(requests.size());
         for (var request : requests)
@@ -176,10 +180,10 @@ final class GetBatches {
     }
 
     private void count(Gets gets, long nowNanos) {
-        var session = gets.connection.session();
+        var session = gets.connection.parts().session();
         long nanos = nowNanos - gets.arrivedNanos;
         session.begin(get.name());
-        gets.connection.totals().commands += gets.results.size();
+        session.connection().totals().commands += gets.results.size();
         for (int i = 0; i < gets.results.size(); i++) {
             server.counters().commands++;
             server.counters().countLookups(gets.results.get(i));
@@ -202,6 +206,6 @@ final class GetBatches {
             // The loop has closed its sockets.
         }
         for (var gets : batch)
-            gets.connection.onBatchAnswered();
+            gets.connection.onAnswered();
     }
 }

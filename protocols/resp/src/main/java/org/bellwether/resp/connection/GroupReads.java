@@ -15,23 +15,25 @@ import org.bellwether.frontend.Capability;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.stream.StreamWaits;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.RespRequest;
 
 /// The writes of a waiting `XREADGROUP`. Its wait itself writes nothing, and ends only by a new entry.
 final class GroupReads {
     private static final long SEEN_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final RespConnection connection;
+    private final RespPortState server;
     private List<StoreCall> lastClaims = List.of();
     private long claimedNanos;
 
-    GroupReads(RespConnection connection) {
-        this.connection = connection;
+    GroupReads(RespPortState server) {
+        this.server = server;
     }
 
     /// A consumer that asks is not idle. So this node claims no entry for it, which counts as asking,
     /// once a second at most.
-    void showConsumerAlive(RespRequest request, WaitingCall call) {
-        var store = connection.session().server().store();
+    void showConsumerAlive(ReceivedRequest request, WaitingCall call) {
+        var store = server.store();
         var claims = StreamWaits.emptyClaims(request.arguments(), call.awaitedKeys()).stream()
                 .map(claim -> RedisCommands.call(claim, false)).toList();
         if (!Capability.ALL_COMMANDS.isIn(store)
@@ -48,7 +50,7 @@ final class GroupReads {
 
     /// Runs a read with `CLAIM`. Entries become idle without a write, so it tries the read, waits for at
     /// most a second, and begins again.
-    Wait claimOrWait(RespRequest request, WaitingCall call, Consumer<Outcome> done) {
+    Wait claimOrWait(ReceivedRequest request, WaitingCall call, Consumer<Outcome> done) {
         var claiming = new ClaimingRead(request.arguments(), call, done);
         claiming.read();
         return claiming;
@@ -57,8 +59,8 @@ final class GroupReads {
     private final class ClaimingRead implements Wait {
         private static final long ROUND_MILLIS = 1_000;
 
-        private final KeyValueStore store = connection.session().server().store();
-        private final long beganNanos = connection.nowNanos();
+        private final KeyValueStore store = server.store();
+        private final long beganNanos = server.nowNanos();
         private final Arguments arguments;
         private final WaitingCall call;
         private final Consumer<Outcome> done;
@@ -95,7 +97,7 @@ final class GroupReads {
         private long leftMillis() {
             return call.timeout().isZero()
                     ? Long.MAX_VALUE
-                    : call.timeout().minusNanos(connection.nowNanos() - beganNanos).toMillis();
+                    : call.timeout().minusNanos(server.nowNanos() - beganNanos).toMillis();
         }
 
         @Override

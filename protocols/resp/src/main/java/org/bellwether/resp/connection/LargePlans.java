@@ -6,7 +6,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.api.Limits;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.command.PlanContext;
 import org.bellwether.redis.toolkit.CommandError;
@@ -25,13 +24,8 @@ final class LargePlans {
     private record Context(int database, long clusterMillis, long randomSeed, boolean isResp3,
             boolean isOnClusterPort, boolean allowsFlush) implements PlanContext {}
 
-    static boolean takes(RespRequest request) {
-        return request.arguments().count() > Limits.RESP_ARGUMENTS_MAX
-                && request.action() instanceof Action.Writes;
-    }
-
     /// The request must run alone.
-    static void start(RespRequest request, CommandPlan.Planner planner) {
+    static void start(StartedRequest request, CommandPlan.Planner planner) {
         var session = request.session();
         var context = new Context(session.database(), session.clusterMillis(),
                 session.randomSeed(), session.isResp3(), session.isOnClusterPort(),
@@ -46,11 +40,11 @@ final class LargePlans {
 
         PLANNING.execute(() -> {
             plan.run();
-            session.server().loop().execute(() -> finish(request, plan));
+            session.server().node().loop().execute(() -> finish(request, plan));
         });
     }
 
-    private static void finish(RespRequest request, Future<CommandPlan> plan) {
+    private static void finish(StartedRequest request, Future<CommandPlan> plan) {
         var connection = request.session().connection();
 
         if (plan.state() == Future.State.FAILED) {

@@ -3,6 +3,7 @@ package org.bellwether.resp.connection;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.resp.session.Action;
 
 /// A `PUBLISH` behind running requests.
 final class MessageStep extends StoreStep {
@@ -11,7 +12,7 @@ final class MessageStep extends StoreStep {
 
     private final Action.Publisher publisher;
 
-    MessageStep(RespRequest request, Action.Publisher publisher) {
+    MessageStep(StartedRequest request, Action.Publisher publisher) {
         super(request);
         this.publisher = publisher;
     }
@@ -28,7 +29,7 @@ final class MessageStep extends StoreStep {
 
     @Override
     public long sequenceBytes() {
-        return (long) SCRIPT_BYTES + request.bytes();
+        return (long) SCRIPT_BYTES + request.parsed().bytes();
     }
 
     @Override

@@ -13,6 +13,9 @@ import org.bellwether.redis.command.CommandTable;
 import org.bellwether.resp.protocol.LargeRequests;
 import org.bellwether.resp.protocol.ParseResult;
 import org.bellwether.resp.protocol.RequestParser;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.ServedCommand;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which commands may be [large][LargeRequests], and names the limit that a request exceeds

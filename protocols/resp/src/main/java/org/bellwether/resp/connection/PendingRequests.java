@@ -1,36 +1,32 @@
 package org.bellwether.resp.connection;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.function.ToLongFunction;
 import org.bellwether.api.Limits;
-import org.bellwether.resp.config.RespBounds;
-import org.bellwether.resp.pubsub.PushConnection;
+import org.bellwether.resp.session.ParsedRequest;
 import org.jspecify.annotations.Nullable;
 
 /// The unanswered requests of one connection: first the started ones, in the order of their
 /// replies, then the waiting ones.
 ///
-/// To start a request is to check and plan it; `RequestOrder` decides when it reaches the store.
-/// *Pipelined* requests start while others run. The rest, such as `WATCH` and `AUTH`, run alone.
-///
-/// A blocking command is pipelined while it is *tried* ([ConnectionWait]). If it must wait after
+/// A blocking command is pipelined while it is *tried* ([BlockingStep]). If it must wait after
 /// all, permissions and the time can change meanwhile, so the requests behind it start again later.
 /// Only reads and writes of keys can do that, so no others start behind it.
 final class PendingRequests {
+
     /// A started request takes this much more, for its plan and its place in the order.
     private static final int PLAN_BYTES = 128;
-    private static final long LONG_WAIT_NANOS = Duration.ofMillis(500).toNanos();
     private static final int STARTED_MAX = 4 * Limits.RESP_PIPELINE_MAX;
     private static final int TRY_WINDOW_MIN = 8;
 
-    private final RespBounds bounds;
+    private final ConnectionParts parts;
     private final ConnectionStore store;
     private final RequestMemory memory;
-    private final AdmissionShare share;
-    private final Deque<RespRequest> waiting = new ArrayDeque<>();
-    private final Deque<RespRequest> started = new ArrayDeque<>();
+    private final Deque<ReceivedRequest> waiting = new ArrayDeque<>();
+    private final Deque<StartedRequest> started = new ArrayDeque<>();
     private long startedBytes;
     /// The started requests that are tried.
     private int tries;
@@ -38,16 +34,11 @@ final class PendingRequests {
     /// reply, so that a pipeline on an empty queue is not planned again for each of its commands.
     private int tryWindow = STARTED_MAX;
     private boolean isFirstAlone;
-    private boolean isLastChance;
-    private long readsStarted;
-    private long readsAnswered;
 
-    PendingRequests(RespBounds bounds, ConnectionStore store, RequestMemory memory,
-            AdmissionShare share) {
-        this.share = share;
-        this.bounds = bounds;
+    PendingRequests(ConnectionStore store) {
+        this.parts = store.parts();
         this.store = store;
-        this.memory = memory;
+        this.memory = parts.memory();
     }
 
     boolean isEmpty() {
@@ -60,191 +51,171 @@ final class PendingRequests {
 
     /// Memory of the requests with their arguments, in bytes.
     long heldBytes() {
-        return memory.argumentBytes() + (long) RequestMemory.REQUEST_BYTES * size()
+        return memory.argumentBytes() + (long) ParsedRequest.OVERHEAD_BYTES * size()
                 + (long) PLAN_BYTES * started.size();
     }
+
+    // Waiting requests.
 
     boolean hasWaiting() {
         return !waiting.isEmpty();
     }
 
-    void enqueue(RespRequest request) {
+    void enqueue(ReceivedRequest request) {
         waiting.addLast(request);
     }
 
-    /// Removes and returns the first waiting request if it may start.
     @Nullable
-    RespRequest next() {
-        return mayStartNext() ? waiting.removeFirst() : null;
-    }
-
-    @Nullable
-    RespRequest firstWaiting() {
+    ReceivedRequest firstWaiting() {
         return waiting.peekFirst();
     }
 
-    boolean mayStartNext() {
-        var first = waiting.peekFirst();
-        return first != null && mayStart(first);
+    ReceivedRequest removeWaiting() {
+        return waiting.removeFirst();
     }
 
-    void dropWaiting() {
-        waiting.forEach(memory::release);
-        waiting.clear();
-    }
-
-    boolean mayStart(RespRequest next) {
-        return started.isEmpty() || (!isFirstAlone && started.size() < STARTED_MAX
-                && startedBytes + next.bytes() <= bounds.startedBytes()
-                && (tries == 0 || (started.size() < tryWindow && canRestart(next)))
-                && (isPipelined(next) || tries(next)) && !lacksPermit(next));
-    }
-
-    /// Whether the next request is a blocking command that is tried together with its neighbours.
-    boolean tries(RespRequest next) {
-        if (!next.blocks() || !canRestart(next)) return false;
-        var blocking = next.connection().blocking();
-        return (!started.isEmpty() || (hasWaiting() && blocking.hasFoundData()))
-                && blocking.mayTry(next, tries > 0);
-    }
-
-    private static boolean canRestart(RespRequest request) {
-        return Action.plannerOf(request.action()) != null && request.large == null
-                && !LargePlans.takes(request);
-    }
-
-    /// Returns a tried command that must wait, and all behind it, to the waiting requests.
-    void restartFrom(RespRequest tried) {
-        store.withdrawAll();
-        RespRequest last;
-        do {
-            last = started.removeLast();
-            release(last);
-            if (last.earlyReply() == null) onReplied(last);
-            share.returnPermit(last);
-            last.connection().pops().abandon(last);
-            waiting.addFirst(last.restarted(last.equals(tried)));
-            memory.addArguments(waiting.getFirst());
-        } while (!last.equals(tried));
-        tryWindow = TRY_WINDOW_MIN;
-    }
-
-    /// Whether the next request waits for [Admission], or the first has been in the store for long.
-    boolean waitsForTurn(long nowNanos) {
-        var first = started.peekFirst();
-        if (first == null || first.step() == null || hasReply(first)) return false;
-        return nowNanos - first.startedNanos() >= LONG_WAIT_NANOS
-                || (hasWaiting() && lacksPermit(waiting.getFirst()));
-    }
-
-    private boolean lacksPermit(RespRequest next) {
-        return !next.joinsTransaction() && !share.hasPermitFor(next) && !isLastChance;
-    }
-
-    /// Asked before the request starts.
-    private static boolean isPipelined(RespRequest request) {
-        if (request.command() == null || request.joinsTransaction()) return true;
-        if (request.isExec()) return request.session().multi().isPlainWrite();
-        var action = request.action();
-        if (action instanceof Action.RunsScript(var script))
-            return !script.loadsLocally(request.session(), request.arguments());
-        return action instanceof Action.Immediate || action instanceof Action.Exclusive
-                ? request.is(ServedCommand.Trait.PIPELINED) || request.publishes()
-                : !request.blocks() && !LargePlans.takes(request);
-    }
-
-    /// Drops the replies behind the last request that has a place in the order.
-    void dropLastEarlyReplies() {
-        while (!started.isEmpty() && started.getLast().earlyReply() != null) {
-            release(started.removeLast());
-        }
-    }
-
-    /// Returns the started writes that have no outcome yet. Blocking commands do not count.
-    Stream<RespRequest> runningWrites() {
-        return started.stream().filter(each -> (each.runsAsWrite() || each.isWritingExec())
-                && !each.blocks() && !hasReply(each));
-    }
-
-    /// Called when the connection has closed.
-    void returnPermits() {
-        started.forEach(share::returnPermit);
-    }
-
-    /// Lets requests start without permits, because the connection closes.
-    void waivePermits() {
-        isLastChance = true;
-    }
+    // Started requests.
 
     boolean isIdle() {
         return started.isEmpty();
     }
 
-    void onStarted(RespRequest request) {
-        if (request.isRead() && !request.blocks()) readsStarted++;
-        if (started.isEmpty()) isFirstAlone = !isPipelined(request);
-        if (!isFirstAlone) share.takePermit(request);
-        add(request);
+    /// Whether the only started request is not [pipelined][ReceivedRequest#isPipelined].
+    boolean isFirstAlone() {
+        return isFirstAlone;
     }
 
-    /// Keeps the reply of a request that has run at once, until those before it are written.
-    void onAnsweredEarly(RespRequest request, byte[] reply) {
-        request.setEarlyReply(reply);
-        memory.keepEarlyReply(request, reply.length);
-        add(request);
+    boolean hasTries() {
+        return tries > 0;
     }
 
-    private void add(RespRequest request) {
-        started.addLast(request);
+    boolean hasRoomFor(ReceivedRequest next) {
+        return started.size() < (hasTries() ? tryWindow : STARTED_MAX)
+                && startedBytes + next.bytes() <= parts.server().bounds().startedBytes();
+    }
+
+    StartedRequest start(ReceivedRequest request) {
+        var session = parts.session();
+        if (request.isExec()) memory.onExecStarting(request, session.multi().heldBytes());
+        if (request.isRead() && !request.blocks()) session.tracking().onReadStarted();
+        if (started.isEmpty()) isFirstAlone = !request.isPipelined();
+        if (!isFirstAlone) parts.share().takePermit(request);
+        return add(request);
+    }
+
+    /// Gives a request its place among the replies.
+    StartedRequest add(ReceivedRequest request) {
+        started.addLast(new StartedRequest(request, store));
         startedBytes += request.bytes();
         if (request.isTried()) tries++;
+        return started.getLast();
     }
 
-    private void release(RespRequest removed) {
-        startedBytes -= removed.bytes();
-        if (removed.isTried()) tries--;
-        memory.release(removed);
+    /// Returns a tried command that must wait, and all behind it, to the waiting requests.
+    void restartFrom(StartedRequest tried) {
+        store.withdrawAll();
+        StartedRequest last;
+        do {
+            last = started.removeLast();
+            var request = last.parsed();
+            release(request);
+            if (last.earlyReply() == null && request.isRead())
+                parts.session().tracking().onReadAnswered();
+            parts.share().returnPermit(request, null);
+            parts.pops().abandon(request);
+            waiting.addFirst(request.restarted(last.equals(tried)
+                    ? ReceivedRequest.Attempt.MUST_WAIT
+                    : ReceivedRequest.Attempt.RESTARTED));
+            memory.addArguments(waiting.getFirst());
+        } while (!last.equals(tried));
+        tryWindow = TRY_WINDOW_MIN;
+        parts.turn().request();
     }
 
-    /// A read that waits for data counts only from its result on, because invalidations wait for running reads.
-    void onWaitEnded(RespRequest request) {
-        if (request.isRead()) readsStarted++;
+    /// Returns the started writes that have no outcome yet. Blocking commands do not count.
+    List<StartedRequest> runningWrites() {
+        return started.stream().filter(each -> !each.isAnswered() && !each.parsed().blocks()
+                && (each.parsed().isExec()
+                        ? each.isWritingExec()
+                        : each.writes() || each.parsed().runsAsWrite()))
+                .toList();
     }
 
     /// The request whose reply is next; null if none is started.
     @Nullable
-    RespRequest first() {
+    StartedRequest first() {
         return started.peekFirst();
     }
 
     boolean isFirstAnswered() {
         var first = started.peekFirst();
-        return first != null && hasReply(first);
+        return first != null && first.isAnswered();
     }
 
-    private static boolean hasReply(RespRequest request) {
-        return request.isAnswered() || request.earlyReply() != null;
-    }
-
-    RespRequest removeFirst() {
+    StartedRequest removeFirst() {
         var first = started.removeFirst();
-        if (first.isTried()) tryWindow = Math.min(tryWindow + TRY_WINDOW_MIN, STARTED_MAX);
+        if (first.parsed().isTried()) tryWindow = Math.min(tryWindow + TRY_WINDOW_MIN, STARTED_MAX);
         var step = first.step();
         if (step != null) store.onReplied(step);
-        release(first);
+        release(first.parsed());
         return first;
     }
 
-    void onReplied(RespRequest request) {
-        if (request.isRead()) readsAnswered++;
+    private void release(ReceivedRequest removed) {
+        startedBytes -= removed.bytes();
+        if (removed.isTried()) tries--;
+        memory.release(removed);
     }
 
-    /// See [PushConnection#readsStarted].
-    long readsStarted() {
-        return readsStarted;
+    // The end. Each of these drops a tail of the requests, so what runs has no hole.
+
+    /// Ends the connection's requests with the started ones.
+    void dropWaiting() {
+        parts.life().drain();
+        waiting.forEach(memory::release);
+        waiting.clear();
     }
 
-    long readsAnswered() {
-        return readsAnswered;
+    /// Ends the connection's requests with those that the store has.
+    void dropUnsent() {
+        dropWaiting();
+        store.order().cancel();
+    }
+
+    /// Like [#dropUnsent], for a client that is not told, and so may go on sending.
+    void endSilently() {
+        dropUnsent();
+        parts.input().gracefulClose().expectInput();
+    }
+
+    /// Drops the replies behind the last request that has a place in the order.
+    void dropLastEarlyReplies() {
+        while (!started.isEmpty() && started.getLast().earlyReply() != null)
+            release(started.removeLast().parsed());
+    }
+
+    /// Called when the connection has closed.
+    void returnPermits() {
+        started.forEach(each -> parts.share().returnPermit(each.parsed(), null));
+    }
+
+    /// Recounts what the requests hold.
+    void checkInvariants() {
+        var running = started.stream().map(StartedRequest::parsed).toList();
+        requireTotal(startedBytes, "started bytes", running, ReceivedRequest::bytes);
+        requireTotal(memory.argumentBytes() - startedBytes, "waiting bytes", waiting,
+                ReceivedRequest::bytes);
+        requireTotal(tries, "tried commands", running, each -> each.isTried() ? 1 : 0);
+        requireTotal(parts.share().heldNanos(), "permits", running, each -> each.permitNanos);
+        requireTotal(parts.quota().repliesBytes(), "bytes of results", running,
+                each -> each.resultBytes);
+    }
+
+    private static void requireTotal(long total, String what, Collection<ReceivedRequest> requests,
+            ToLongFunction<ReceivedRequest> part) {
+        long sum = requests.stream().mapToLong(part).sum();
+        if (total != sum)
+            throw new IllegalStateException(
+                    "a connection counts " + total + " " + what + ", but has " + sum);
     }
 }

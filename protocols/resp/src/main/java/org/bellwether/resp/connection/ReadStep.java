@@ -8,7 +8,7 @@ import org.bellwether.api.StoreRequest;
 final class ReadStep extends StoreStep {
     private final Read.Plain read;
 
-    ReadStep(RespRequest request, Read.Plain read) {
+    ReadStep(StartedRequest request, Read.Plain read) {
         super(request);
         this.read = read;
     }
@@ -31,13 +31,13 @@ final class ReadStep extends StoreStep {
     @Override
     void run() {
         request.renewTracking();
-        connection().store().window().onStarted(windowKeys());
-        connection().store().read(read, request.timeout(), this);
+        store.window().onStarted(windowKeys());
+        store.read(read, request.timeout(), this);
     }
 
     @Override
     int windowKeys() {
-        return runsByItself() ? request.keyCount() : 0;
+        return runsByItself() ? request.parsed().keyCount() : 0;
     }
 
     @Override

@@ -14,7 +14,7 @@ final class ReadingScriptStep extends StoreStep {
     private final Predicate<Outcome> needsLeader;
 
     /// @param needsLeader whether the script must run again as a write after this outcome
-    ReadingScriptStep(RespRequest request, Bytes code, Predicate<Outcome> needsLeader) {
+    ReadingScriptStep(StartedRequest request, Bytes code, Predicate<Outcome> needsLeader) {
         super(request);
         this.script = new Command.Program(code);
         this.needsLeader = needsLeader;

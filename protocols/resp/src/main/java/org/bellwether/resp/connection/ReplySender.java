@@ -1,14 +1,15 @@
 package org.bellwether.resp.connection;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.WriteBufferWaterMark;
-import org.bellwether.api.Limits;
-import org.bellwether.frontend.connections.GracefulClose;
+import org.bellwether.frontend.connections.ClientSocket;
 import org.bellwether.frontend.connections.SlicedWrites;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.request.RequestOrder;
 import org.bellwether.resp.protocol.MessageOrder;
 import org.bellwether.resp.protocol.RespWriter;
+import org.bellwether.resp.session.ParsedRequest;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the replies of one connection into a buffer, in the order of the requests, and sends the buffer with one write.
@@ -18,68 +19,50 @@ final class ReplySender {
 
     private final RespPortState server;
     private final Session session;
-    private final RespConnection connection;
+    private final ConnectionParts parts;
+    private final ConnectionStore store;
+    private final RequestReader reader;
+    private final ConnectionWait blocking;
+    private final AnsweredRequests answered;
     private final RespWriter out;
     private final PendingRequests pending;
     private final MessageOrder order;
-    private final GracefulClose gracefulClose;
 
     /// The error that is sent after the last reply, before the connection closes.
     private @Nullable String finalError;
     /// Whether a reply was left out. The client would take any later reply for that one.
     private boolean isSilent;
-    private boolean hasSentLast;
     /// Whether a request has failed without a reply.
     private boolean hasDroppedRequest;
     /// Whether a write has failed, and requests are behind it.
     private boolean hasPipelineEnded;
 
-    ReplySender(Session session, PendingRequests pending, MessageOrder order,
-            GracefulClose gracefulClose) {
-        this.server = session.server();
-        this.session = session;
-        this.connection = session.connection();
-        this.out = connection.out();
+    ReplySender(ConnectionStore store, PendingRequests pending, RequestReader reader,
+            ConnectionWait blocking, AnsweredRequests answered) {
+        this.parts = store.parts();
+        this.server = parts.server();
+        this.session = parts.session();
+        this.store = store;
         this.pending = pending;
-        this.order = order;
-        this.gracefulClose = gracefulClose;
+        this.reader = reader;
+        this.blocking = blocking;
+        this.answered = answered;
+        this.out = parts.output().out();
+        this.order = parts.output().order();
     }
 
-    void setLimits(boolean authenticated) {
-        int unsentMax = unsentBytesMax(authenticated);
-        connection.channel().config()
-                .setWriteBufferWaterMark(new WriteBufferWaterMark(unsentMax / 2, unsentMax));
-    }
-
-    private int unsentBytesMax(boolean authenticated) {
-        return authenticated
-                ? server.bounds().unsentBytesMax()
-                : Limits.RESP_STRANGER_UNSENT_BYTES_MAX;
-    }
-
-    /// Whether the client must read before more replies are written.
-    boolean isClogged() {
-        return !connection.channel().isWritable()
-                || out.pendingBytes() >= unsentBytesMax(session.auth().isAuthenticated());
-    }
-
-    long unsentBytes() {
-        var outbound = connection.channel().unsafe().outboundBuffer();
-        return out.pendingBytes() + (outbound == null ? 0 : outbound.totalPendingWriteBytes());
+    boolean hasReplyToWrite() {
+        return pending.isFirstAnswered() && !parts.output().isClogged();
     }
 
     void setFinalError(String error) {
         finalError = error;
     }
 
-    boolean hasSentLast() {
-        return hasSentLast;
-    }
-
     /// Writes replies until the first request that is not answered, or until the client must read.
     void writeReplies() {
         session.tracking().sendInvalidations();
-        while (pending.isFirstAnswered() && !isClogged()) {
+        while (hasReplyToWrite()) {
             var first = pending.removeFirst();
             var early = first.earlyReply();
             if (early == null)
@@ -89,40 +72,68 @@ final class ReplySender {
         }
     }
 
-    private void writeReply(RespRequest first) {
-        if (connection.hidesErrorOf(first)) {
+    private void writeReply(StartedRequest first) {
+        var request = first.parsed();
+        if (hidesErrorOf(first)) {
             isSilent = true;
             hasDroppedRequest = true;
-            if (!first.mayBlock()) connection.onRequestDropped();
-            connection.endSilently();
+            if (!request.mayBlock()) parts.pops().onRequestDropped();
+            pending.endSilently();
         }
-        isSilent |= connection.pops().withholds(first, isSilent);
-        if (announcesDroppedWrite(first)) return;
-        if (first.isFailedWrite() && !hasPipelineEnded) hasPipelineEnded = connection.endPipeline();
+        // A client that has closed its sending side looks the same as one that has died.
+        boolean isTooLate = parts.pops().isTooLate(request);
+        if (parts.pops().withholds(request, first.outcome(),
+                !isSilent && !isTooLate && !parts.writes().hasInputEnded())) {
+            isSilent = true;
+            if (isTooLate) pending.endSilently();
+        }
+        if (announcesDroppedWrite(request)) return;
+        if (first.writes() && first.isInterrupted() && !hasPipelineEnded) endPipeline();
         long errors = out.errorCount();
         order.beginReply();
         // A message outside the log is published when its reply is written.
-        if (hasPipelineEnded && first.publishes() && first.outcome() == null)
+        if (hasPipelineEnded && request.publishes() && first.outcome() == null)
             out.error(OutcomeErrors.of(RequestOrder.DROPPED));
         else
             first.writeReply(out);
-        server.answered().add(first, out.errorCount() - errors, server.turnNanos());
+        answered.add(first, out.errorCount() - errors, parts.turn().nanos());
         order.endReply(isSilent || first.isMute());
-        pending.onReplied(first);
-        connection.store().afterReply(first);
-        connection.blocking().afterReply(first);
+        if (request.isRead()) session.tracking().onReadAnswered();
+        store.afterReply(first);
+        blocking.afterReply(first);
+    }
+
+    /// Whether the client must see a closed connection in place of this request's error.
+    private boolean hidesErrorOf(StartedRequest request) {
+        var least = request.parsed().mayBlock()
+                ? Lifecycle.Retirement.BLOCKING
+                : Lifecycle.Retirement.FULL;
+        return (parts.life().has(least) || parts.pops().isCelery()) && request.isInterrupted();
+    }
+
+    /// Called before the error of a write that has failed because of the cluster. Requests behind
+    /// it must not run, and only a closed connection tells the client where its pipeline has ended.
+    private void endPipeline() {
+        if (pending.isEmpty() && !reader.hasMore()) {
+            store.order().resume();
+            return;
+        }
+        hasPipelineEnded = true;
+        // A client that resends what has no reply must resend a transaction with its `MULTI`.
+        if (session.multi().isOpen()) pending.dropLastEarlyReplies();
+        parts.input().gracefulClose().expectInput();
+        pending.dropWaiting();
     }
 
     /// A message is dropped with the requests before it, because it may tell of their changes.
-    private boolean announcesDroppedWrite(RespRequest request) {
+    private boolean announcesDroppedWrite(ParsedRequest request) {
         return hasDroppedRequest && request.publishes();
     }
 
-    /// Sends the written replies.
-    ///
-    /// @param isLast whether the connection closes after them
-    void send(boolean isLast) {
-        var ctx = connection.context();
+    /// Sends the written replies, and closes the connection after the last one.
+    void send() {
+        boolean isLast = parts.life().isEnding() && pending.isEmpty();
+        var ctx = parts.output().context();
         if (isLast && finalError != null) {
             out.error(finalError);
             finalError = null;
@@ -130,35 +141,38 @@ final class ReplySender {
         var replies = out.take();
         if (replies != null) {
             server.counters().sentBytes += replies.readableBytes();
-            connection.totals().sentBytes.addAndGet(replies.readableBytes());
+            session.connection().totals().sentBytes.addAndGet(replies.readableBytes());
             SlicedWrites.prepare(ctx.channel(), replies.readableBytes());
         }
-        if (hasSentLast) {
+        if (parts.life().hasSentLast()) {
             if (replies != null) replies.release();
         } else if (isLast) {
-            hasSentLast = true;
-            var sent = connection.pops().send(replies == null ? Unpooled.EMPTY_BUFFER : replies);
-            connection.socket().whenDone(sent, () -> gracefulClose.start(ctx.channel(), sent));
+            parts.life().onLastReply();
+            var sent = parts.pops().send(ctx, replies == null ? Unpooled.EMPTY_BUFFER : replies);
+            ClientSocket.of(ctx.channel()).whenDone(sent,
+                    () -> parts.input().gracefulClose().start(ctx.channel(), sent));
         } else if (replies != null && replies.readableBytes() > RECOUNTED_BYTES) {
-            var sent = connection.pops().send(replies);
-            connection.socket().whenDone(sent, connection::activate);
-        } else if (replies != null && connection.pops().hasWritten()) {
-            var _ = connection.pops().send(replies);
+            var sent = parts.pops().send(ctx, replies);
+            ClientSocket.of(ctx.channel()).whenDone(sent, parts.turn()::request);
+        } else if (replies != null && parts.pops().hasWritten()) {
+            var _ = parts.pops().send(ctx, replies);
         } else if (replies != null) {
             var _ = ctx.writeAndFlush(replies, ctx.voidPromise());
         }
+        parts.memory().onRepliesWritten();
     }
 
     /// Writes a reply although the client has disconnected, if that publishes messages.
-    void finishWithoutClient(RespRequest request) {
-        hasDroppedRequest |= hasPipelineEnded || request.isInterrupted();
-        if (!request.isAnswered() || announcesDroppedWrite(request)
+    void finishWithoutClient(StartedRequest started) {
+        var request = started.parsed();
+        hasDroppedRequest |= hasPipelineEnded || started.isInterrupted();
+        if (started.earlyReply() != null || announcesDroppedWrite(request)
                 || !(request.hasEffectsInReply() || request.publishes()))
             return;
         try {
-            request.writeReply(out);
+            started.writeReply(out);
         } catch (RuntimeException broken) {
-            server.clientPort().logFailure(connection.channel(), broken);
+            server.clientPort().logFailure(parts.output().channel(), broken);
         } finally {
             release();
         }

@@ -3,10 +3,11 @@ package org.bellwether.resp.connection;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
+import org.bellwether.resp.session.RespRequest;
 
 /// Calls the store for a request that needs no place in its connection's order, because it runs
 /// alone.
-record RequestCaller(RespRequest request, long waitedNanos,
+record RequestCaller(ReceivedRequest request, Lifecycle life, long waitedNanos,
         Consumer<? super Outcome> done) implements PatientCaller {
     @Override
     public long patienceNanos() {
@@ -15,7 +16,7 @@ record RequestCaller(RespRequest request, long waitedNanos,
 
     @Override
     public boolean isCancelled(boolean isRepeat) {
-        return !request.isWanted();
+        return life.isClosed();
     }
 
     @Override

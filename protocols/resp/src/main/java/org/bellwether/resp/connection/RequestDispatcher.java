@@ -1,12 +1,18 @@
 package org.bellwether.resp.connection;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.protocol.MessageOrder;
 import org.bellwether.resp.protocol.RespWriter;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ClientLine;
+import org.bellwether.resp.session.QueuedTransaction;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.ServedCommand.Trait;
+import org.bellwether.resp.session.Session;
 
 /// Starts the requests of one connection. Each is refused, redirected, queued for a transaction, answered at once, or passed
 /// to its command.
@@ -14,35 +20,66 @@ final class RequestDispatcher {
     private final RespPortState server;
     private final Session session;
     private final PendingRequests pending;
+    private final PortTurns.Turn turn;
+    private final ConnectionWait blocking;
+    private final FlowControl flow;
+    private final AnsweredRequests answered;
     private final MessageOrder order;
     private final RespWriter out;
     private final RequestMemory memory;
 
-    RequestDispatcher(Session session, PendingRequests pending, MessageOrder order) {
-        this.server = session.server();
-        this.session = session;
+    RequestDispatcher(ConnectionParts parts, PendingRequests pending, ConnectionWait blocking,
+            FlowControl flow, AnsweredRequests answered) {
+        this.server = parts.server();
+        this.session = parts.session();
+        this.turn = parts.turn();
         this.pending = pending;
-        this.order = order;
-        this.out = session.connection().out();
-        this.memory = session.connection().memory();
+        this.blocking = blocking;
+        this.flow = flow;
+        this.answered = answered;
+        this.order = parts.output().order();
+        this.out = parts.output().out();
+        this.memory = parts.memory();
     }
 
-    /// Called when the request may start behind those that have started.
-    void start(RespRequest request) {
+    /// Starts a request that has arrived, or lets it wait.
+    void add(ReceivedRequest request) {
+        memory.addArguments(request);
+        if (!pending.hasWaiting() && flow.mayStart(request))
+            start(request);
+        else
+            pending.enqueue(request);
+    }
+
+    void startWaiting() {
+        while (pending.firstWaiting() instanceof ReceivedRequest next && flow.mayStart(next)) {
+            next.setStarted(turn.nanos());
+            start(pending.removeWaiting());
+        }
+    }
+
+    /// As in Redis, a client may send commands and leave.
+    void startAtClose() {
+        while (pending.firstWaiting() instanceof ReceivedRequest next && flow.mayStartAtClose(next))
+            start(pending.removeWaiting());
+    }
+
+    private void start(ReceivedRequest request) {
         // Before the request, because it may change the protocol.
         session.tracking().sendInvalidations();
-        if (pending.tries(request)) request.onTried();
+        if (flow.mayTry(request)) request.onTried();
         dispatch(request);
         if (!session.multi().isOpen()) session.tracking().onStarted(request.name());
     }
 
-    private void dispatch(RespRequest request) {
+    private void dispatch(ReceivedRequest request) {
         session.begin(request.name());
-        server.turnLimit().onRequest();
-        if (!request.isRestarted()) server.counters().commands++;
+        turn.limit().onRequest();
+        boolean isFirstAttempt = request.attempt() == ReceivedRequest.Attempt.FIRST;
+        if (isFirstAttempt) server.counters().commands++;
         // An invalid request gets its own error in every state of the connection.
         var command = request.command();
-        if (command != null && !session.auth().admit(command, request.arguments())) {
+        if (command != null && !session.admit(command, request.arguments())) {
             refuse(request, "NOAUTH Authentication required.");
             return;
         }
@@ -57,14 +94,14 @@ final class RequestDispatcher {
         if (server.config().cluster() && redirect(request, multi)) return;
         var monitors = server.node().monitors();
         if (monitors.isActive() && command != null && !command.is(CommandFlag.ADMIN)
-                && !request.isRestarted() && request.denial() == null)
+                && isFirstAttempt && request.denial() == null)
             monitors.show(session.database(), ClientLine.remote(session), request.arguments());
         if (request.joinsTransaction()) {
             answer(request, (_, _, reply) -> multi.queue(request, reply));
             return;
         }
         if (request.mayBlock()) {
-            start(request, (Action.Task) session.connection().blocking()::start);
+            run(request, blocking::start);
             return;
         }
         switch (request.action()) {
@@ -74,7 +111,7 @@ final class RequestDispatcher {
                 else if (isPermitted(request)) answer(request, answer);
             }
             case Action.Exclusive(var task, var _) -> {
-                if (isPermitted(request)) start(request, task);
+                if (isPermitted(request)) run(request, task::start);
             }
             case Action.Reads(var planner) -> start(request, planner);
             case Action.Writes(var planner, var _) -> start(request, planner);
@@ -82,22 +119,22 @@ final class RequestDispatcher {
         }
     }
 
-    private void startScript(RespRequest request, Action.ScriptStarter starter) {
-        start(request, (Action.Task) it -> {
-            var denial = it.denial();
+    private void startScript(ReceivedRequest request, Action.ScriptStarter starter) {
+        run(request, it -> {
+            var denial = request.denial();
             if (denial != null) throw new CommandError(denial.error());
             starter.start(it);
         });
     }
 
     /// Refuses the request if the client may not start it.
-    private boolean isPermitted(RespRequest request) {
+    private boolean isPermitted(ReceivedRequest request) {
         var denial = request.denialBeforeStart();
         if (denial != null) refuse(request, denial.error());
         return denial == null;
     }
 
-    private void refuse(RespRequest request, String error) {
+    private void refuse(ReceivedRequest request, String error) {
         answer(request, request.isExec()
                 ? QueuedTransaction.aborted(error)
                 : (_, _, reply) -> reply.error(error));
@@ -106,7 +143,7 @@ final class RequestDispatcher {
     /// Sends a Redis Cluster client to another node if that node must serve the request.
     ///
     /// @return whether the request is answered by that
-    private boolean redirect(RespRequest request, QueuedTransaction multi) {
+    private boolean redirect(ReceivedRequest request, QueuedTransaction multi) {
         boolean executes = multi.isOpen() && request.isExec();
         var error = server.redirection().errorFor(session,
                 executes ? multi.queued() : List.of(request));
@@ -122,7 +159,7 @@ final class RequestDispatcher {
     }
 
     /// Runs the request at once. Its reply waits for those of the running requests.
-    private void answer(RespRequest request, Action.Answer answer) {
+    private void answer(ReceivedRequest request, Action.Answer answer) {
         long errors = out.errorCount();
         int start = out.pendingBytes();
         long beganNanos = server.nowNanos();
@@ -134,25 +171,23 @@ final class RequestDispatcher {
         }
         long nowNanos = server.nowNanos();
         request.addExecutionTime(nowNanos - beganNanos);
-        server.answered().add(request, out.errorCount() - errors, nowNanos);
+        answered.addImmediate(request, out.errorCount() - errors, nowNanos);
         order.endReply(session.replies().isMute());
         if (pending.isIdle())
             memory.release(request);
         else
-            pending.onAnsweredEarly(request, out.takeAfter(start));
+            pending.add(request).answerEarly(out.takeAfter(start));
     }
 
-    private void start(RespRequest request, Action.Task task) {
-        request.onStarting();
-        if (request.isExec()) memory.onExecStarting(request, session.multi().heldBytes());
-        pending.onStarted(request);
+    private void run(ReceivedRequest request, Consumer<StartedRequest> task) {
+        var started = pending.start(request);
         if (session.tracking().isTrackingReads())
-            request.tracking()
+            started.tracking()
                     .trackReadsOf(request.isExec() ? session.multi().queued() : List.of(request));
         try {
-            task.start(request);
+            task.accept(started);
         } catch (CommandError refused) {
-            request.refuse(refused);
+            started.refuse(refused);
         } catch (RuntimeException bug) {
             // The connection closes, and no answer will release this.
             memory.releaseReservation(request);
@@ -160,17 +195,17 @@ final class RequestDispatcher {
         }
     }
 
-    private void startChecked(RespRequest request, Action.Task task) {
-        start(request, (Action.Task) it -> {
-            var denial = session.access().isAdmin() ? null : it.denialBeforeStart();
+    private void startChecked(ReceivedRequest request, Consumer<StartedRequest> task) {
+        run(request, it -> {
+            var denial = session.access().isAdmin() ? null : request.denialBeforeStart();
             if (denial != null) throw new CommandError(denial.error());
-            task.start(it);
+            task.accept(it);
         });
     }
 
-    private void start(RespRequest request, CommandPlan.Planner planner) {
+    private void start(ReceivedRequest request, CommandPlan.Planner planner) {
         startChecked(request, it -> {
-            if (LargePlans.takes(it))
+            if (request.hasLargePlan())
                 LargePlans.start(it, planner);
             else
                 it.perform(planner.planInDatabase(session, it.arguments()));

@@ -6,8 +6,9 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.LargeRequest;
-import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.resp.config.RespBounds;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.SessionConnection;
 import org.jspecify.annotations.Nullable;
 
 /// Takes and releases the memory of the requests of one connection.
@@ -26,24 +27,20 @@ import org.jspecify.annotations.Nullable;
 ///   arguments until `EXEC` does. A large transaction has one reservation, which passes to its
 ///   `EXEC` too. If none starts, [#releaseTransaction] releases it.
 ///
-/// The amounts of a single request are fields of [RespRequest], which saves an object per request.
+/// The amounts of a single request are fields of [ReceivedRequest], which saves an object per request.
 final class RequestMemory {
-    /// A request takes this much beside its arguments: its object, their list, a place in a queue.
-    static final int REQUEST_BYTES = 128;
 
-    /// An argument takes this much beside its bytes, for the array header and the reference.
-    private static final int ARGUMENT_BYTES = 24;
     /// A larger reply to a write takes a reservation, so later writes may wait until it is read.
     private static final int LARGE_REPLY_BYTES = 1024 * 1024;
 
     private final RespPortState server;
-    private final RespConnection connection;
+    private final SessionConnection connection;
     private final ClientQuota quota;
     private long argumentBytes;
     private @Nullable LargeRequest ofArrivingRequest;
     private @Nullable LargeRequest ofTransaction;
 
-    RequestMemory(RespPortState server, RespConnection connection, ClientQuota quota) {
+    RequestMemory(RespPortState server, SessionConnection connection, ClientQuota quota) {
         this.server = server;
         this.connection = connection;
         this.quota = quota;
@@ -51,11 +48,7 @@ final class RequestMemory {
 
     // Arguments.
 
-    static int bytesOf(Arguments arguments) {
-        return arguments.totalBytes() + ARGUMENT_BYTES * arguments.count();
-    }
-
-    void addArguments(RespRequest request) {
+    void addArguments(ReceivedRequest request) {
         argumentBytes += request.bytes();
     }
 
@@ -76,7 +69,7 @@ final class RequestMemory {
     }
 
     /// Passes the reservation of [#reserveArriving], if there is one, to the complete request.
-    void onArrived(RespRequest request) {
+    void onArrived(ReceivedRequest request) {
         if (ofArrivingRequest == null) return;
         pass(ofArrivingRequest, request, request.bytes());
         ofArrivingRequest = null;
@@ -92,15 +85,15 @@ final class RequestMemory {
     }
 
     /// Passes the memory of the transaction, and its reservation if there is one, to its `EXEC`.
-    void onExecStarting(RespRequest exec, long transactionBytes) {
-        exec.addBytes(Math.toIntExact(transactionBytes));
+    void onExecStarting(ReceivedRequest exec, long transactionBytes) {
+        exec.transactionBytes = Math.toIntExact(transactionBytes);
         argumentBytes += transactionBytes;
         if (ofTransaction == null) return;
         pass(ofTransaction, exec, transactionBytes);
         ofTransaction = null;
     }
 
-    private static void pass(LargeRequest large, RespRequest request, long usedBytes) {
+    private static void pass(LargeRequest large, ReceivedRequest request, long usedBytes) {
         if (request.large != null) request.large.release();
         request.large = large;
         large.onReceived(usedBytes);
@@ -130,12 +123,12 @@ final class RequestMemory {
     /// Asks for the memory of a large result before the store assembles it.
     ///
     /// @return whether the memory is reserved. If not, `onReserved` runs when it is
-    boolean reserveResult(RespRequest request, long bytes, Runnable onReserved) {
+    boolean reserveResult(ReceivedRequest request, long bytes, Runnable onReserved) {
         return asLarge(request).reserveForStore(bytes, onReserved);
     }
 
     /// Counts a part of a result, and returns false instead if the clients hold too much.
-    boolean tryAddToResult(RespRequest request, long bytes) {
+    boolean tryAddToResult(ReceivedRequest request, long bytes) {
         if (!quota.tryAddReply(bytes)) return false;
         request.resultBytes += bytes;
         return true;
@@ -143,13 +136,13 @@ final class RequestMemory {
 
     /// Counts the outcome of a read and returns it. A read has changed nothing, so an error replaces
     /// an outcome that does not fit.
-    Outcome keepRead(RespRequest request, Outcome outcome) {
+    Outcome keepRead(ReceivedRequest request, Outcome outcome) {
         boolean fits = tryAddToResult(request, bytesOf(outcome) - request.resultBytes);
         return fits ? outcome : outOfMemory();
     }
 
     /// Counts the outcome of a write and returns it. It must not be lost, even beyond the limit.
-    Outcome keepWrite(RespRequest request, Outcome outcome) {
+    Outcome keepWrite(ReceivedRequest request, Outcome outcome) {
         long bytes = bytesOf(outcome);
         quota.addReply(bytes - request.resultBytes);
         request.resultBytes = bytes;
@@ -157,7 +150,7 @@ final class RequestMemory {
         return outcome;
     }
 
-    void keepEarlyReply(RespRequest request, int bytes) {
+    void keepEarlyReply(ReceivedRequest request, int bytes) {
         quota.addReply(bytes);
         request.resultBytes = bytes;
     }
@@ -181,7 +174,7 @@ final class RequestMemory {
                 : outcome.valueBytes();
     }
 
-    private LargeRequest asLarge(RespRequest request) {
+    private LargeRequest asLarge(ReceivedRequest request) {
         if (request.large == null) request.large = new LargeRequest(connection, quota);
         return request.large;
     }
@@ -189,14 +182,14 @@ final class RequestMemory {
     // Release.
 
     /// Releases a request that is answered or dropped.
-    void release(RespRequest request) {
+    void release(ReceivedRequest request) {
         argumentBytes -= request.bytes();
         quota.replyWritten(request.resultBytes);
         releaseReservation(request);
     }
 
     /// Releases the only part of a request's memory that can outlast its connection.
-    void releaseReservation(RespRequest request) {
+    void releaseReservation(ReceivedRequest request) {
         if (request.large != null) request.large.releaseAfterReply();
     }
 

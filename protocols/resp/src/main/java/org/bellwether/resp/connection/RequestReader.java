@@ -5,14 +5,20 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.resp.protocol.MissingCommands;
 import org.bellwether.resp.protocol.ParseResult;
 import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.protocol.RequestParser;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ParsedRequest;
+import org.bellwether.resp.session.RespPortState;
 
 /// Parses the requests of one connection, a few at a time, so that the store can look up all their keys together before
 /// the first request starts.
@@ -29,22 +35,42 @@ final class RequestReader {
     private static final int TURN_BYTES_MAX = 512 * 1024;
 
     private final RespPortState server;
-    private final RespConnection connection;
-    private final RequestParser parser;
+    private final ConnectionParts parts;
+    private final PortParsing parsing;
+    private final PendingRequests pending;
+    private final Consumer<ReceivedRequest> onRequest;
+    private final Consumer<ParseResult> onRest;
+    private final RequestParser parser = new RequestParser(RequestLimits.beforeAuth());
     /// Received bytes that are not parsed yet. They stay here only behind a password that is being checked, or
     /// while [GetBatches] has the first of them.
     private final Deque<ReceivedBytes> unparsed = new ArrayDeque<>(1);
     private boolean isBatched;
     private int largeBytesInTurn;
 
-    RequestReader(RespPortState server, RespConnection connection) {
-        this.server = server;
-        this.connection = connection;
-        this.parser = new RequestParser(RequestLimits.beforeAuth());
+    /// @param onRequest takes each request, until the connection is ending
+    /// @param onRest    takes what follows the last request of a group
+    RequestReader(ConnectionParts parts, PortParsing parsing, PendingRequests pending,
+            Consumer<ReceivedRequest> onRequest, Consumer<ParseResult> onRest) {
+        this.server = parts.server();
+        this.parts = parts;
+        this.parsing = parsing;
+        this.pending = pending;
+        this.onRequest = onRequest;
+        this.onRest = onRest;
     }
 
-    void setLimits(RequestLimits limits) {
-        parser.setLimits(limits);
+    void setLimits(boolean isAuthenticated) {
+        parser.setLimits(parsing.requestLimits(isAuthenticated));
+    }
+
+    /// Whether a client that has not logged in waits for a reply, which can be that to its password.
+    boolean checksPassword() {
+        return !parts.session().auth().isAuthenticated() && !pending.isEmpty();
+    }
+
+    /// Whether bytes have arrived behind the last pending request.
+    boolean hasMore() {
+        return isUnderway() || hasUnparsed();
     }
 
     /// Whether a request has arrived in part.
@@ -60,20 +86,13 @@ final class RequestReader {
         return bytes;
     }
 
-    boolean isReceivingLargeRequest() {
-        return parser.bytesToReserve() > 0;
+    /// Returns the memory that a large request needs, which has arrived in part; otherwise 0.
+    long bytesToReserve() {
+        return parser.bytesToReserve();
     }
 
-    /// Whether a large value, a large request or a large transaction must wait for memory, which
-    /// this asks for.
-    ///
-    /// @param isNext whether all earlier requests are answered. They may need such memory themselves
-    boolean awaitsMemory(boolean isNext) {
-        var multi = connection.session().multi();
-        if (multi.mayGrowLarge() && (isReceivingLargeRequest() || multi.isLarge()))
-            return !isNext || !connection.memory().reserveTransaction();
-        return isReceivingLargeRequest()
-                && !connection.memory().reserveArriving(parser.bytesToReserve(), isNext);
+    boolean isReceivingLargeRequest() {
+        return parser.bytesToReserve() > 0;
     }
 
     /// Whether received bytes wait until a password is checked, or for [GetBatches].
@@ -85,7 +104,7 @@ final class RequestReader {
     ///
     /// @param received released by this object
     void read(ReceivedBytes received) {
-        var large = server.largeRequests();
+        var large = parsing.largeRequests();
         if (large != null) parser.setLargeRequests(large);
         if (isReceivingLargeRequest()) largeBytesInTurn += received.bytes().readableBytes();
         unparsed.addLast(received);
@@ -138,11 +157,11 @@ final class RequestReader {
     /// @return whether nothing is left to parse
     private boolean parse(ReceivedBytes received) {
         var bytes = received.bytes();
-        while (!connection.isEnding() && bytes.isReadable()) {
-            if (connection.checksPassword()) return false;
-            var incoming = server.incoming(bytes);
-            while (!connection.isEnding() && incoming.hasRemaining()
-                    && !connection.checksPassword())
+        while (!parts.life().isEnding() && bytes.isReadable()) {
+            if (checksPassword()) return false;
+            var incoming = parsing.incoming(bytes);
+            while (!parts.life().isEnding() && incoming.hasRemaining()
+                    && !checksPassword())
                 read(received, incoming);
             bytes.readerIndex(bytes.readerIndex() - incoming.remaining());
         }
@@ -155,14 +174,14 @@ final class RequestReader {
     private ParseResult next(ReceivedBytes received, ByteBuffer incoming) {
         var whole = received.requestAt(received.bytes().readerIndex() - incoming.remaining());
         if (whole == null || whole.end() - whole.start() > incoming.remaining()
-                || parser.isUnderway() || !connection.session().auth().isAuthenticated())
+                || parser.isUnderway() || !parts.session().auth().isAuthenticated())
             return parser.next(incoming);
         incoming.position(incoming.position() + whole.end() - whole.start());
         return new ParseResult.Request(whole.arguments());
     }
 
     private void read(ReceivedBytes received, ByteBuffer bytes) {
-        var together = new ArrayList<RespRequest>();
+        var together = new ArrayList<ReceivedRequest>();
         ParseResult parsed;
         boolean continues;
         do {
@@ -171,23 +190,25 @@ final class RequestReader {
                     ? add(arguments, together)
                     : parsed instanceof ParseResult.TooLarge request && refuse(request, together);
         } while (continues && bytes.hasRemaining());
-        if (!together.isEmpty()) connection.memory().onArrived(together.getFirst());
+        if (!together.isEmpty()) parts.memory().onArrived(together.getFirst());
         prefetch(together);
-        for (int i = 0; i < together.size() && !connection.isEnding(); i++)
-            connection.onRequest(together.get(i));
-        if (!connection.isEnding()) connection.onParsed(parsed);
+        for (int i = 0; i < together.size() && !parts.life().isEnding(); i++)
+            onRequest.accept(together.get(i));
+        if (!parts.life().isEnding()) onRest.accept(parsed);
     }
 
     /// @return whether the next request may join this group
-    private boolean add(Arguments arguments, List<RespRequest> together) {
+    private boolean add(Arguments arguments, List<ReceivedRequest> together) {
         var table = server.commands();
         var command = table.find(arguments);
         var refusal = table.refusal(command, arguments);
         if (refusal != null && command == null)
             refusal = MissingCommands.withAdvice(refusal, arguments);
         var request = refusal == null && command != null
-                ? new RespRequest(connection, command, arguments)
-                : new RespRequest(connection, command, arguments, String.valueOf(refusal));
+                ? new ReceivedRequest(parts.session(), command, arguments)
+                : new ReceivedRequest(parts.session(),
+                        new ParsedRequest.Rejection(command, String.valueOf(refusal), null),
+                        arguments);
         together.add(request);
         return together.size() < TOGETHER_MAX && switch (request.action()) {
             case Action.Reads _, Action.Writes _, Action.RunsScript _ -> true;
@@ -195,21 +216,22 @@ final class RequestReader {
         };
     }
 
-    private boolean refuse(ParseResult.TooLarge request, List<RespRequest> together) {
+    private boolean refuse(ParseResult.TooLarge request, List<ReceivedRequest> together) {
         var table = server.commands();
         var command = table.find(request.names());
-        together.add(command == null
-                ? new RespRequest(connection, null, request.names(),
-                        table.unknownCommand(request.names()))
-                : RespRequest.tooLarge(connection, command, request.names(),
-                        OversizedRequests.excess(command, request, server)));
+        var excess = command == null ? null : OversizedRequests.excess(command, request, server);
+        var error = excess == null
+                ? table.unknownCommand(request.names())
+                : OutcomeErrors.of(new Outcome.Refused(excess));
+        together.add(new ReceivedRequest(parts.session(),
+                new ParsedRequest.Rejection(command, error, excess), request.names()));
         return together.size() < TOGETHER_MAX;
     }
 
     /// Tells the store which keys follow. Linearizable reads are excluded: they first wait for a majority.
-    private void prefetch(List<RespRequest> together) {
+    private void prefetch(List<ReceivedRequest> together) {
         if (together.size() < 2
-                || connection.session().reads().next() instanceof Consistency.Linearizable)
+                || parts.session().reads().next() instanceof Consistency.Linearizable)
             return;
         var expected = new ArrayList<Bytes>(together.size());
         for (var request : together) {

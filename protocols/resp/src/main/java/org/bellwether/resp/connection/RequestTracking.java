@@ -13,6 +13,8 @@ import org.bellwether.api.Watch;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.resp.pubsub.Tracking;
+import org.bellwether.resp.session.ParsedRequest;
+import org.bellwether.resp.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /// Tells [Tracking] what one request reads and writes. Only the requests of a client that has turned
@@ -38,10 +40,10 @@ final class RequestTracking {
     }
 
     /// Tracks the keys that these requests read, because the client may cache them.
-    void trackReadsOf(List<RespRequest> requests) {
+    void trackReadsOf(List<ParsedRequest> requests) {
         var access = session.access();
         readKeys = requests.stream().filter(each -> each.denialBeforeStart() == null)
-                .flatMap(RespRequest::readKeys)
+                .flatMap(ParsedRequest::readKeys)
                 .filter(key -> access.hasPattern(Permission.READ, key))
                 .toList();
         tracking.onRead(readKeys);

@@ -6,19 +6,22 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.request.OrderedRequest;
+import org.bellwether.resp.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a request that goes to the store, in its place in the `RequestOrder`. It is itself
 /// the callback of the store, which asks it for the memory of a result.
 abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCaller
         permits ReadStep, WriteStep, ReadingScriptStep, MessageStep, BlockingStep {
-    final RespRequest request;
+    final StartedRequest request;
+    final ConnectionStore store;
     private final boolean isAllowedInPause;
     private boolean runsByItself;
 
-    StoreStep(RespRequest request) {
+    StoreStep(StartedRequest request) {
         this.request = request;
-        this.isAllowedInPause = connection().store().isPaused();
+        this.store = request.store();
+        this.isAllowedInPause = store.isPaused();
     }
 
     /// Runs the step by itself.
@@ -30,19 +33,19 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
     @Override
     public final void start() {
         runsByItself = true;
-        request.setStarted(request.session().server().turnNanos());
+        request.parsed().setStarted(store.parts().turn().nanos());
         try {
             run();
         } catch (RuntimeException bug) {
             // The connection closes, and no answer will release this.
-            connection().memory().releaseReservation(request);
+            store.parts().memory().releaseReservation(request.parsed());
             throw bug;
         }
     }
 
     @Override
     public final StoreRequest joinSequence() {
-        request.setStarted(request.session().server().turnNanos());
+        request.parsed().setStarted(store.parts().turn().nanos());
         return inSequence();
     }
 
@@ -52,7 +55,7 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
         // An invalid step would make the store refuse the whole sequence.
         return Sequence.mayContain(step)
                 && step.check(request.session().server().store().writeLimits()) == null
-                        ? Math.max(request.bytes(), step.bytes())
+                        ? Math.max(request.parsed().bytes(), step.bytes())
                         : Integer.MAX_VALUE;
     }
 
@@ -67,8 +70,8 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
 
     /// Whether `CLIENT PAUSE` came after the request had started, and holds it back here.
     final boolean isPaused() {
-        return connection().store().isPaused() && !isAllowedInPause
-                && (request.isExec() ? request.isWritingExec() : !onlyReads());
+        return store.isPaused() && !isAllowedInPause
+                && (request.parsed().isExec() ? request.isWritingExec() : !onlyReads());
     }
 
     /// Returns the number of keys that the step has in the [ReadWindow].
@@ -83,12 +86,12 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
 
     @Override
     public final long pipelineId() {
-        return connection().store().order().pipelineId();
+        return store.order().pipelineId();
     }
 
     @Override
     public final boolean isCancelled(boolean isRepeat) {
-        return connection().store().drops(request, isRepeat);
+        return store.drops(request, isRepeat);
     }
 
     @Override
@@ -98,24 +101,24 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
 
     @Override
     public final void addExecutionTime(long nanos) {
-        request.addExecutionTime(nanos);
+        request.parsed().addExecutionTime(nanos);
     }
 
     /// A large value has its memory reserved.
     @Override
     public final boolean awaitsMemory() {
-        return request.large == null && request.isWanted()
+        return request.parsed().large == null && request.isWanted()
                 && request.session().server().memory().delaysLargeReplies();
     }
 
     @Override
     public final @Nullable Outcome refusal() {
-        return connection().memory().checkRead();
+        return store.parts().memory().checkRead();
     }
 
     @Override
     public final @Nullable Outcome refusal(long valueBytes) {
-        return connection().memory().checkResult(valueBytes);
+        return store.parts().memory().checkResult(valueBytes);
     }
 
     @Override
@@ -124,7 +127,7 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
     }
 
     @Override
-    public final RespConnection connection() {
-        return request.connection();
+    public final Session connection() {
+        return request.session();
     }
 }

@@ -18,7 +18,7 @@ final class TurnLimit {
     private boolean underway;
     private int requests;
     private boolean reached;
-    private List<RespConnection> postponed = new ArrayList<>();
+    private List<Runnable> postponed = new ArrayList<>();
 
     TurnLimit(EventLoop loop) {
         this.loop = loop;
@@ -49,9 +49,9 @@ final class TurnLimit {
         return reached;
     }
 
-    /// Activates the connection in the next turn.
-    void postpone(RespConnection connection) {
-        postponed.add(connection);
+    /// Runs a task in the next turn.
+    void postpone(Runnable task) {
+        postponed.add(task);
     }
 
     private void beginNext() {
@@ -60,6 +60,6 @@ final class TurnLimit {
         beganNanos = loop.ticker().nanoTime();
         var next = postponed;
         postponed = new ArrayList<>();
-        next.forEach(RespConnection::activate);
+        next.forEach(Runnable::run);
     }
 }

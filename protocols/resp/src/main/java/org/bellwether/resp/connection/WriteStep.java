@@ -15,14 +15,14 @@ final class WriteStep extends StoreStep {
     private @Nullable Command command;
     private boolean prefersSequence;
 
-    WriteStep(RespRequest request, Command command, Duration timeout) {
+    WriteStep(StartedRequest request, Command command, Duration timeout) {
         super(request);
         this.command = command;
         this.timeout = timeout;
         // Without sequences, each such write would take a commit of its own. The store then refuses
         // the rare one that needs a second trip while others follow it.
         this.kind = RequestDescription.returnedValuesMax(command) > 0
-                && request.connection().store().allowsSequences() ? Kind.EXCLUSIVE : Kind.WRITE;
+                && store.allowsSequences() ? Kind.EXCLUSIVE : Kind.WRITE;
     }
 
     @Override
@@ -32,7 +32,7 @@ final class WriteStep extends StoreStep {
 
     @Override
     public boolean prefersSequence() {
-        prefersSequence |= kind == Kind.EXCLUSIVE && connection().store().areValuesCostly();
+        prefersSequence |= kind == Kind.EXCLUSIVE && store.areValuesCostly();
         return prefersSequence;
     }
 
@@ -63,7 +63,7 @@ final class WriteStep extends StoreStep {
                 : inSequence();
         command = null;
         request.renewTracking();
-        connection().store().write(sent, timeout, this);
+        store.write(sent, timeout, this);
     }
 
     @Override

@@ -7,8 +7,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.session.Cursors;
+import org.bellwether.resp.session.RespRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the key of a cursor that another node has created, so that a `SCAN` goes on after a failover. It reads one page of

@@ -17,8 +17,8 @@ import org.bellwether.api.Revision;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.config.RespBounds;
-import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.protocol.RespWriter;
+import org.bellwether.resp.session.RespRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Lists or counts all keys that meet a condition, among those that the client may read. It reads and encodes one page of keys per turn of the event loop, so that other

@@ -6,7 +6,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.frontend.security.Permission;
-import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.session.RespRequest;
 
 /// Reads one page of the selected database as if the store had only those that the client may read. Each prefix of the user is read by itself,
 /// so neither the page nor its cursor depends on other keys.

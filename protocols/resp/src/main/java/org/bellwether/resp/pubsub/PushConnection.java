@@ -36,12 +36,6 @@ public interface PushConnection {
     /// Writes a part of the current reply that is sent even if the client has switched replies off.
     void writeAlways(Consumer<RespWriter> part);
 
-    /// Number of requests started so far whose replies may contain keys that the client caches.
-    long readsStarted();
-
-    /// How many of these requests are answered.
-    long readsAnswered();
-
     /// Runs the connection at the end of this turn of the event loop.
     void activate();
 

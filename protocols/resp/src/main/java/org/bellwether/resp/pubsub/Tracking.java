@@ -85,6 +85,8 @@ public final class Tracking {
     /// Whether `CLIENT CACHING` applies to the next command.
     private boolean caching;
     private boolean redirectBroken;
+    private long readsStarted;
+    private long readsAnswered;
 
     public Tracking(PushConnection connection, TrackedKeys all, int keyBytesMax) {
         this.connection = connection;
@@ -167,6 +169,15 @@ public final class Tracking {
     }
 
     // Reads.
+
+    /// Counts a request whose reply may contain keys that the client caches.
+    public void onReadStarted() {
+        readsStarted++;
+    }
+
+    public void onReadAnswered() {
+        readsAnswered++;
+    }
 
     /// Whether the client may cache what it reads now.
     public boolean isTrackingReads() {
@@ -276,7 +287,7 @@ public final class Tracking {
     /// A batch waits for the reads that run when it begins, but not for later ones. So it leaves even if some read is
     /// always running. Later invalidations go into the next batch.
     private Batch currentBatch() {
-        long afterReads = connection.readsStarted();
+        long afterReads = readsStarted;
         var last = batches.peekLast();
         if (last == null || last.afterReads != afterReads && batches.size() < BATCHES_MAX)
             batches.add(new Batch());
@@ -287,7 +298,7 @@ public final class Tracking {
     /// Sends the batches whose reads are answered, unless the client must read its replies first.
     public void sendInvalidations() {
         while (!batches.isEmpty()
-                && batches.getFirst().afterReads <= connection.readsAnswered()
+                && batches.getFirst().afterReads <= readsAnswered
                 && !connection.isClogged())
             send(batches.removeFirst());
     }

@@ -19,10 +19,10 @@ import org.bellwether.frontend.Capability;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.PoppingScript;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ParsedRequest;
+import org.bellwether.resp.session.PoppingScript;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.session.WatchedKey;
 
 /// A script on the node that its client has asked. The commands of an `EXEC` with scripts count as
@@ -61,7 +61,7 @@ public final class ClientScript implements PoppingScript {
     /// Adds a request if it needs the store. `PUBLISH` does if the log can carry its message.
     ///
     /// @return whether the script runs the request
-    public boolean add(RespRequest request) {
+    public boolean add(ParsedRequest request) {
         var arguments = request.arguments();
         var action = request.action();
         readsScores |= request.queueRole() == QueueRole.SCORE_READ
@@ -152,7 +152,7 @@ public final class ClientScript implements PoppingScript {
                     session.tracking().onOwnRevisions(before, after);
                 var share = Duration.ofNanos(time.toNanos() / Math.max(1, scriptCalls.size()));
                 for (var call : scriptCalls)
-                    session.connection().share().onScriptRan(call, share);
+                    session.connection().onScriptRan(call, share);
                 return accept(inner, out);
             }
             case ScriptOutput.Finished(var all, var _, var _) when all.size() != calls.size() ->

@@ -12,9 +12,9 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /// One of the six commands that run a script.
@@ -73,10 +73,10 @@ record EvalCommand(NodeScripts scripts, Source source,
         // An unknown function is reported first, and only the runner knows all functions.
         if (source != Source.FUNCTION) keyCount(request.arguments());
         var script = new ClientScript(request.session(), scripts, List.of());
-        script.add(request);
+        script.add(request.parsed());
         var format = new ScriptReply(request, script);
-        if (!request.onlyReads()) {
-            request.keepArguments(FIRST_KEY);
+        if (!request.parsed().onlyReads()) {
+            request.parsed().keepArguments(FIRST_KEY);
             request.writeScript(script, format);
             return;
         }
@@ -95,7 +95,7 @@ record EvalCommand(NodeScripts scripts, Source source,
         public String error(Outcome outcome) {
             if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)
                     && over.unit().equals("ms")) {
-                request.session().connection().share().onScriptRan(request.arguments(),
+                request.session().connection().onScriptRan(request.arguments(),
                         Duration.ofMillis(over.limit()));
             }
             return ReplyFormat.super.error(outcome);
@@ -111,7 +111,7 @@ record EvalCommand(NodeScripts scripts, Source source,
         if (ClientScript.wasStopped(read)
                 && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
             return true;
-        return read instanceof Outcome.Applied && !request.onlyReads();
+        return read instanceof Outcome.Applied && !request.parsed().onlyReads();
     }
 
     /// @throws CommandError if the arguments are invalid

@@ -21,11 +21,11 @@ import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.AccessRequirement;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 
 /// `FUNCTION`: loads, lists and removes libraries of functions.

@@ -9,7 +9,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.session.RespRequest;
 
 /// Compiles the libraries of a `FUNCTION RESTORE`, in as many turns of the event loop as they need.
 final class RestoredLibraries {

@@ -12,7 +12,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.frontend.Capability;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.session.RespRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Replicates the changes of the cluster's scripts that clients of this node ask for. The node sends one change at a time, and

@@ -19,12 +19,12 @@ import org.bellwether.redis.command.KeyFlag;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.RespRequest;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.Session;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.scripts.EvalCommand.Source;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.RespRequest;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.Session;
 import org.bellwether.resp.table.CommandRow;
 import org.bellwether.resp.table.CommandRow.Group;
 

@@ -4,10 +4,10 @@ import java.util.List;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.redis.command.CommandTable;
-import org.bellwether.resp.connection.RespNode;
-import org.bellwether.resp.connection.RespPortState;
-import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.session.Cursors;
+import org.bellwether.resp.session.RespNode;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.ServedCommand;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a node that the commands of a script use.

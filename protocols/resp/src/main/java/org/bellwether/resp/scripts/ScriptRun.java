@@ -23,12 +23,12 @@ import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.RespPortState;
-import org.bellwether.resp.connection.ScriptContext;
-import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.permissions.Denial;
+import org.bellwether.resp.session.Action;
 import org.bellwether.resp.session.Cursors;
+import org.bellwether.resp.session.RespPortState;
+import org.bellwether.resp.session.ScriptContext;
+import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.WatchedKey;
 import org.jspecify.annotations.Nullable;
 

@@ -10,8 +10,8 @@ import org.bellwether.api.ProgramRunner;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.protocol.RespWriter;
+import org.bellwether.resp.session.Action;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the scripts that [ClientScript] encodes. Several runs may overlap on different threads.

@@ -1,4 +1,5 @@
-/// The parts of a client's state that need no connection, such as its consistency and its name.
+/// What a command sees: its [RespRequest], its client's [Session], and the state of the port and
+/// the node. The package `resp.connection` decides when a command runs, and no command imports it.
 @NullMarked
 package org.bellwether.resp.session;
 

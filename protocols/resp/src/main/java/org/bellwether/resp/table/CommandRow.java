@@ -8,11 +8,11 @@ import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandSpec;
 import org.bellwether.redis.command.SpecBuilder;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.ServedCommand;
-import org.bellwether.resp.connection.ServedCommand.Trait;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.permissions.CommandPermissions;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ServedCommand;
+import org.bellwether.resp.session.ServedCommand.Trait;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a command that needs the connection, the node or the cluster. [#since] completes it. The

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Set;
 import org.bellwether.redis.command.CommandNames;
 import org.bellwether.redis.command.CommandSpec;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.permissions.CommandPermissions;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ServedCommand;
 
 /// The subcommand `HELP`, which every command with subcommands has.
 final class HelpCommand {

@@ -6,10 +6,10 @@ import java.util.stream.Stream;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandFlag;
-import org.bellwether.resp.connection.Action;
-import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.permissions.CommandPermissions;
+import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ServedCommand;
 
 /// The commands of the module `redis`, as a connection runs them: each is one request to the store.
 public final class StoreCommands {

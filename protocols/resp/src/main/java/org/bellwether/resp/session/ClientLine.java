@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;

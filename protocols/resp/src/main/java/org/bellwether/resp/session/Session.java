@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -6,19 +6,18 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
 import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.Access;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.config.RespConfig;
+import org.bellwether.resp.permissions.OpenSentinel;
 import org.bellwether.resp.pubsub.Subscriptions;
 import org.bellwether.resp.pubsub.Tracking;
-import org.bellwether.resp.session.ClientIdentity;
-import org.bellwether.resp.session.CommandContext;
-import org.bellwether.resp.session.ReplicaState;
-import org.bellwether.resp.session.ReplyMode;
-import org.bellwether.resp.session.SessionReads;
 import org.jspecify.annotations.Nullable;
 
 /// The state that a client's commands give its connection. Each topic has a part of its own.
 public final class Session implements CommandContext {
     private final RespPortState server;
-    private final RespConnection connection;
+    private final SessionConnection connection;
     private final long id;
     private final long openedNanos;
 
@@ -33,18 +32,19 @@ public final class Session implements CommandContext {
     private @Nullable ReplicaState replica;
     private int database;
     private boolean spared;
-    Session(RespPortState server, RespConnection connection, long id) {
+    public Session(RespPortState server, SessionConnection connection) {
         this.server = server;
         this.connection = connection;
-        this.id = id;
+        this.id = server.node().nextId();
         this.openedNanos = server.nowNanos();
         this.subscriptions = new Subscriptions(server.channels(), server.node().subscriptions(),
                 connection,
                 server.store().limits().channelBytesMax(), server.memory().bytesMax() / 2);
         this.tracking = new Tracking(connection, server.trackedKeys(),
                 server.store().limits().keyBytesMax());
-        this.multi = new QueuedTransaction(server, connection.memory());
-        this.auth = new SessionAuth(server, connection);
+        this.multi = new QueuedTransaction(server, connection::onTransactionEnded);
+        this.auth = new SessionAuth(server.logins(), server.store(), connection,
+                server.node().loop().ticker());
         this.reads = new SessionReads(server.store(), server.config().reads());
         this.client = new ClientIdentity(server.config());
     }
@@ -53,7 +53,7 @@ public final class Session implements CommandContext {
         return server;
     }
 
-    public RespConnection connection() {
+    public SessionConnection connection() {
         return connection;
     }
 
@@ -115,7 +115,7 @@ public final class Session implements CommandContext {
 
     @Override
     public long clusterMillis() {
-        return connection.store().clusterMillis();
+        return connection.clusterMillis();
     }
 
     @Override
@@ -153,19 +153,14 @@ public final class Session implements CommandContext {
         return server.node().publish(channel, message);
     }
 
-    /// Called when the cluster's security settings have changed. A client that receives messages is
-    /// disconnected if its permissions have changed, because it would wait for messages that do not
-    /// come any more. It can subscribe again. A connection without TLS ends when the cluster
-    /// requires TLS.
-    void onSecurityChanged() {
-        var before = access();
-        auth.refresh();
-        connection.blocking().onSecurityChanged();
-        boolean listens = isListening() || tracking.options() != null;
-        if (!server.lacksTls(connection.channel()) && (access() == before || !listens)) return;
-        stopListening();
-        connection.dismiss();
-        connection.blocking().onRetired();
+    /// Whether the command may run without a further login. The permissions are checked later.
+    public boolean admit(ServedCommand command, Arguments arguments) {
+        if (auth.isAuthenticated() || command.is(CommandFlag.NO_AUTH)) return true;
+        // A transaction stays open when its user is removed.
+        boolean isOpen = server.config().waives(RespConfig.Waiver.SENTINEL_LOGIN) && !multi.isOpen()
+                && OpenSentinel.allows(command.name(), arguments, client.mode());
+        if (isOpen) auth.onOpenSentinelUsed();
+        return isOpen;
     }
 
     // Memory.
@@ -186,7 +181,7 @@ public final class Session implements CommandContext {
     }
 
     /// Memory that the session holds between commands, in bytes.
-    long heldBytes() {
+    public long heldBytes() {
         return multi.heldBytes() + subscriptions.heldBytes() + tracking.heldBytes();
     }
 
@@ -204,7 +199,7 @@ public final class Session implements CommandContext {
     }
 
     /// Whether the client waits for messages, for the lines of `MONITOR`, or for an export.
-    boolean isListening() {
+    public boolean isListening() {
         return !subscriptions.isEmpty() || isMonitoring() || isExporting();
     }
 
@@ -222,7 +217,7 @@ public final class Session implements CommandContext {
     }
 
     /// Ends subscriptions, tracking, `MONITOR` and an export.
-    void stopListening() {
+    public void stopListening() {
         if (replica != null && replica.export != null) replica.export.close();
         subscriptions.end();
         tracking.end();
@@ -242,16 +237,15 @@ public final class Session implements CommandContext {
     }
 
     /// Called before a command starts.
-    void begin(String command) {
+    public void begin(String command) {
         client.onCommand(command);
         replies.onCommand();
     }
 
     /// Whether a read needs nothing but its reply: the client is logged in, is in no transaction, listens
     /// to nothing, caches nothing, and gets all its replies.
-    boolean isPlain() {
+    public boolean isPlain() {
         return auth.isAuthenticated() && !multi.isOpen() && subscriptions.isEmpty()
                 && tracking.options() == null && replies.answersAll() && reads.touchKeys();
     }
-
 }

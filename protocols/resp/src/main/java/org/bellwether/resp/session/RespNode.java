@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Ticker;
@@ -247,10 +247,14 @@ public final class RespNode {
         return dataPeakBytes;
     }
 
-    /// Returns the open connections of all ports.
-    public List<RespConnection> connections() {
-        return ports.stream().flatMap(port -> port.connections().stream())
-                .filter(RespConnection::isOpen).toList();
+    /// Returns the sessions of the open connections of all ports.
+    public List<Session> sessions() {
+        return ports.stream().flatMap(port -> port.sessions().stream())
+                .filter(each -> each.connection().isOpen()).toList();
+    }
+
+    private List<SessionConnection> connections() {
+        return sessions().stream().map(Session::connection).toList();
     }
 
     public List<RespPortState> ports() {

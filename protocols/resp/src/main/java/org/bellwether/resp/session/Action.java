@@ -1,11 +1,10 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import org.bellwether.api.Command;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.resp.session.CommandContext;
 import org.jspecify.annotations.Nullable;
 
 /// How a command runs.

@@ -1,23 +1,21 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.bellwether.api.KeyValueStore;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.ClusterSecurity.Answer;
 import org.bellwether.frontend.security.Login;
 import org.bellwether.frontend.security.User;
 import org.bellwether.frontend.security.UserStore;
-import org.bellwether.redis.command.CommandFlag;
-import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.config.RespConfig;
-import org.bellwether.resp.config.RespConfig.Waiver;
-import org.bellwether.resp.permissions.OpenSentinel;
 import org.jspecify.annotations.Nullable;
 
 /// The login of a client, and the permissions that it gives.
@@ -25,18 +23,22 @@ public final class SessionAuth {
     private static final byte[] DEFAULT_USER = User.DEFAULT.getBytes(UTF_8);
     private static final String WRONG_PASSWORD = "WRONGPASS invalid username-password pair or user is disabled.";
 
-    private final RespPortState server;
-    private final RespConnection connection;
+    private final PortLogins port;
+    private final KeyValueStore store;
+    private final SessionConnection connection;
+    private final Ticker clock;
     private Login login;
     /// The permissions of the login. Each request reads them, so they are kept here.
     private Access access;
     private long strangerSinceNanos;
-    /// Whether the client has sent a request of [OpenSentinel], and so may stay without a login.
+    /// Whether the client has sent a request of `OpenSentinel`, and so may stay without a login.
     private boolean usesOpenSentinel;
 
-    SessionAuth(RespPortState server, RespConnection connection) {
-        this.server = server;
-        this.strangerSinceNanos = server.nowNanos();
+    SessionAuth(PortLogins port, KeyValueStore store, SessionConnection connection, Ticker clock) {
+        this.port = port;
+        this.store = store;
+        this.clock = clock;
+        this.strangerSinceNanos = clock.nanoTime();
         this.connection = connection;
         this.login = firstLogin();
         this.access = login.access().ofRedis();
@@ -45,18 +47,18 @@ public final class SessionAuth {
     /// Returns what a client may do before it sends a password.
     private Login firstLogin() {
         if (isLoginWaived()) return Objects.requireNonNullElse(portLogin(), Login.NONE);
-        return server.config().password() == null ? server.security().stranger() : Login.NONE;
+        return port.config().password() == null ? port.security().stranger() : Login.NONE;
     }
 
     /// Whether the user `default` has no password on this port.
     public boolean hasNoPassword() {
         return isLoginWaived()
-                || (server.config().password() == null && server.security().settings() == null);
+                || (port.config().password() == null && port.security().settings() == null);
     }
 
     private boolean isLoginWaived() {
-        var settings = server.security().settings();
-        return server.config().waives(RespConfig.Waiver.LOGIN) && settings != null
+        var settings = port.security().settings();
+        return port.config().waives(RespConfig.Waiver.LOGIN) && settings != null
                 && settings.user(User.DEFAULT) == null;
     }
 
@@ -65,15 +67,8 @@ public final class SessionAuth {
         return login != Login.NONE;
     }
 
-    /// Whether the command may run without a further login. The permissions are checked later.
-    boolean admit(ServedCommand command, Arguments arguments) {
-        if (isAuthenticated() || command.is(CommandFlag.NO_AUTH)) return true;
-        var session = connection.session();
-        // A transaction stays open when its user is removed.
-        boolean isOpen = server.config().waives(Waiver.SENTINEL_LOGIN) && !session.multi().isOpen()
-                && OpenSentinel.allows(command.name(), arguments, session.client().mode());
-        usesOpenSentinel |= isOpen;
-        return isOpen;
+    void onOpenSentinelUsed() {
+        usesOpenSentinel = true;
     }
 
     public Login login() {
@@ -82,7 +77,7 @@ public final class SessionAuth {
 
     /// Returns the store as this client may use it, for changes of the cluster's settings.
     public UserStore store() {
-        return new UserStore(server.store(), server.security(), login, address());
+        return new UserStore(store, port.security(), login, address());
     }
 
     private InetAddress address() {
@@ -102,7 +97,7 @@ public final class SessionAuth {
     }
 
     /// For how long the client has been expected to authenticate; 0 if it has, or need not.
-    long unauthenticatedNanos(long nowNanos) {
+    public long unauthenticatedNanos(long nowNanos) {
         return isAuthenticated() || usesOpenSentinel ? 0 : nowNanos - strangerSinceNanos;
     }
 
@@ -111,23 +106,23 @@ public final class SessionAuth {
     /// @param done called with the error reply, or with null if the password is right. The first
     ///             comparison with that of a user takes some tenths of a second
     public void logIn(byte[] user, byte[] password, Consumer<@Nullable String> done) {
-        if (server.lacksTls(connection.channel())) {
+        if (port.lacksTls(connection.channel())) {
             done.accept("ERR this port takes TLS only");
             connection.endAfterThis();
             return;
         }
         var from = address();
-        var atOnce = server.security().allowsPortPassword(from)
+        var atOnce = port.security().allowsPortPassword(from)
                 ? loginWithoutUsers(user, password)
                 : null;
-        if (atOnce != null && server.config().password() != null)
-            server.security().recordPortLogin(from);
-        if (atOnce != null || server.security().settings() == null) {
+        if (atOnce != null && port.config().password() != null)
+            port.security().recordPortLogin(from);
+        if (atOnce != null || port.security().settings() == null) {
             if (atOnce != null) setLogin(atOnce);
             done.accept(atOnce == null ? WRONG_PASSWORD : null);
             return;
         }
-        server.security().logIn(new String(user, UTF_8), password, from, answer -> {
+        port.security().logIn(new String(user, UTF_8), password, from, answer -> {
             if (answer instanceof Answer.Welcome(var welcome)) setLogin(welcome);
             done.accept(switch (answer) {
                 case Answer.Welcome _ -> null;
@@ -152,10 +147,10 @@ public final class SessionAuth {
     private @Nullable Login loginWithoutUsers(byte[] user, byte[] password) {
         if (!MessageDigest.isEqual(user, DEFAULT_USER)) return null;
         if (isLoginWaived()) return portLogin();
-        var expected = server.config().password();
+        var expected = port.config().password();
         if (expected != null)
             return expected.matches(password) ? portLogin() : null;
-        var settings = server.security().settings();
+        var settings = port.security().settings();
         return settings == null || !settings.required() && settings.user(User.DEFAULT) == null
                 ? Login.OPEN
                 : null;
@@ -163,21 +158,21 @@ public final class SessionAuth {
 
     /// Returns the login for the password of this port; null if it is not accepted.
     private @Nullable Login portLogin() {
-        var security = server.security();
+        var security = port.security();
         return security.requiresLogin() ? security.logInWithPortPassword() : Login.OPEN;
     }
 
     private void setLogin(Login now) {
-        if (now == Login.NONE && login != now) strangerSinceNanos = server.nowNanos();
+        if (now == Login.NONE && login != now) strangerSinceNanos = clock.nanoTime();
         login = now;
         access = now.access().ofRedis();
         connection.setLimits(isAuthenticated());
     }
 
     /// Applies changed security settings to the login.
-    void refresh() {
-        if (login == Login.OPEN && server.security().requiresLogin()) {
-            var kept = server.config().password() == null ? null : portLogin();
+    public void refresh() {
+        if (login == Login.OPEN && port.security().requiresLogin()) {
+            var kept = port.config().password() == null ? null : portLogin();
             setLogin(kept == null ? Login.NONE : kept);
         }
         if (login.hasEnded()) setLogin(Login.NONE);

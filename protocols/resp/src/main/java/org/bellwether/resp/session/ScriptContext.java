@@ -1,12 +1,10 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import java.util.function.Supplier;
 import org.bellwether.api.Draft;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.frontend.security.Access;
-import org.bellwether.resp.session.CommandContext;
-import org.bellwether.resp.session.Cursors;
 import org.jspecify.annotations.Nullable;
 
 /// What a command uses inside a script if it lists keys or describes the node. The script may run

@@ -1,4 +1,4 @@
-package org.bellwether.resp.connection;
+package org.bellwether.resp.session;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +14,6 @@ import org.bellwether.frontend.security.CommandKind;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.config.RespBounds;
-import org.bellwether.resp.session.WatchedKey;
 
 /// The commands that a connection has queued since `MULTI`, and the keys that it watches. The store does not know
 /// of a watch: its revisions are kept here, and the leader checks them before it executes the transaction.
@@ -25,11 +24,11 @@ public final class QueuedTransaction {
     private static final int SPARED_SHARE = 8;
 
     private final RespPortState server;
-    private final RequestMemory memory;
+    private final Runnable onEnded;
     /// The usual limits, which watched keys have under all rules.
     private final Limits limits;
     private final Map<DatabaseKey, WatchedKey> watched = new LinkedHashMap<>();
-    private List<RespRequest> queued = new ArrayList<>();
+    private List<ParsedRequest> queued = new ArrayList<>();
     private int bytes;
     /// Number and size of the queued arguments, without the names of the commands.
     private long arguments;
@@ -42,14 +41,14 @@ public final class QueuedTransaction {
 
     private record DatabaseKey(int database, Bytes key) {}
 
-    QueuedTransaction(RespPortState server, RequestMemory memory) {
+    QueuedTransaction(RespPortState server, Runnable onEnded) {
         this.server = server;
-        this.memory = memory;
+        this.onEnded = onEnded;
         this.limits = server.store().limits();
     }
 
     /// The reply to an `EXEC` that is refused: it ends the transaction, too.
-    static Action.Answer aborted(String error) {
+    public static Action.Answer aborted(String error) {
         return (session, _, out) -> {
             session.multi().end();
             out.error(abortedBy(error));
@@ -63,7 +62,7 @@ public final class QueuedTransaction {
     }
 
     public long heldBytes() {
-        return bytes + watchedBytes + (long) RequestMemory.REQUEST_BYTES * queued.size()
+        return bytes + watchedBytes + (long) ParsedRequest.OVERHEAD_BYTES * queued.size()
                 + (long) RespBounds.KEY_BYTES * watched.size();
     }
 
@@ -81,23 +80,23 @@ public final class QueuedTransaction {
         open = true;
     }
 
-    List<RespRequest> queued() {
+    public List<ParsedRequest> queued() {
         return queued;
     }
 
     /// Makes `EXEC` fail, because a command of the transaction was refused.
-    void markFailed() {
+    public void markFailed() {
         failed = open;
     }
 
     /// Frees the commands of a transaction whose connection has closed before `EXEC`.
-    void dropQueued() {
+    public void dropQueued() {
         markFailed();
         queued = new ArrayList<>();
     }
 
     /// Queues a request instead of running it.
-    void queue(RespRequest request, ReplyWriter out) {
+    public void queue(ParsedRequest request, ReplyWriter out) {
         try {
             requireQueueable(request);
             arguments += request.arguments().count() - 1;
@@ -108,53 +107,53 @@ public final class QueuedTransaction {
                 requireRoom(request);
         } catch (CommandError refused) {
             // A transaction counts as one refused write.
-            if (failed) request.onOverLimit(null);
+            var rejection = request.rejection();
+            if (!failed && rejection != null) rejection.count(request.session());
             failed = true;
             throw refused;
         }
         queued.add(request);
-        request.onQueued();
-        bytes += request.bytes();
+        bytes += request.argumentBytes();
         out.simpleString("QUEUED");
     }
 
-    private void requireRoom(RespRequest request) {
-        if (request.bytes() > limits.respArgumentBytesMax()) requireShort(request);
+    private void requireRoom(ParsedRequest request) {
+        if (request.argumentBytes() > limits.respArgumentBytesMax()) requireShort(request);
         if (queued.size() >= limits.batchCommandsMax()
-                || bytes + request.bytes() > limits.respRequestBytesMax()) {
-            refuse(request, "a transaction is over the limit of " + limits.batchCommandsMax()
+                || bytes + request.argumentBytes() > limits.respRequestBytesMax()) {
+            refuse("a transaction is over the limit of " + limits.batchCommandsMax()
                     + " commands, or of " + limits.respRequestBytesMax() + " bytes");
         }
     }
 
-    private void requireRoomInLarge(RespRequest request) {
+    private void requireRoomInLarge(ParsedRequest request) {
         var raised = server.store().writeLimits();
         long memoryBytes = server.memory().bytesMax();
-        requireAtMost(request, queued.size() + 1, raised.batchCommandsMax(), "commands");
-        requireAtMost(request, arguments, raised.argumentsMax(), "arguments");
-        requireAtMost(request, argumentBytes, raised.requestBytesMax(), "bytes");
-        requireAtMost(request, heldBytes() + request.bytes(),
+        requireAtMost(queued.size() + 1, raised.batchCommandsMax(), "commands");
+        requireAtMost(arguments, raised.argumentsMax(), "arguments");
+        requireAtMost(argumentBytes, raised.requestBytesMax(), "bytes");
+        requireAtMost(heldBytes() + request.argumentBytes(),
                 memoryBytes - memoryBytes / SPARED_SHARE, "bytes of memory");
     }
 
-    private static void requireAtMost(RespRequest request, long actual, long limit, String unit) {
+    private void requireAtMost(long actual, long limit, String unit) {
         if (actual > limit)
-            refuse(request,
+            refuse(
                     new Refusal.OverLimit(Subject.TRANSACTION, actual, limit, unit).toString());
     }
 
-    private static void refuse(RespRequest request, String excess) {
-        request.onOverLimit(excess);
+    private void refuse(String excess) {
+        if (!failed) server.clientPort().refusedWrites().add(excess);
         throw new CommandError("ERR " + excess);
     }
 
     /// Whether a transaction is open that may exceed the usual limits.
-    boolean mayGrowLarge() {
+    public boolean mayGrowLarge() {
         return open && Capability.LARGE_REQUESTS.isIn(server.store());
     }
 
     /// Whether `EXEC` passes one write to the store at once, and changes nothing in the session.
-    boolean isPlainWrite() {
+    public boolean isPlainWrite() {
         if (queued.size() > TURN_COMMANDS_MAX || isLarge()) return false;
         for (var each : queued) {
             if (each.action() instanceof Action.Exclusive
@@ -164,11 +163,18 @@ public final class QueuedTransaction {
         return true;
     }
 
-    boolean isLarge() {
+    /// Whether its commands may write or publish.
+    public boolean writes() {
+        for (var each : queued)
+            if (each.writesOrPublishes()) return true;
+        return false;
+    }
+
+    public boolean isLarge() {
         return heldBytes() > limits.respRequestBytesMax();
     }
 
-    private void requireQueueable(RespRequest request) {
+    private void requireQueueable(ParsedRequest request) {
         var command = request.requireCommand();
         var denial = request.denial();
         if (denial != null) throw new CommandError(denial.error());
@@ -184,10 +190,10 @@ public final class QueuedTransaction {
 
     /// The parser lets the large value of a `SET` pass, which a transaction cannot contain under
     /// version 4 of the rules.
-    private void requireShort(RespRequest request) {
+    private void requireShort(ParsedRequest request) {
         for (var argument : request.arguments().allBytes()) {
             if (argument.length() > limits.respArgumentBytesMax())
-                refuse(request, String.valueOf(limits.checkValue(argument.length())));
+                refuse(String.valueOf(limits.checkValue(argument.length())));
         }
     }
 
@@ -195,7 +201,7 @@ public final class QueuedTransaction {
     ///
     /// @return the queued requests
     /// @throws CommandError if a command was refused, or a `WATCH` has not succeeded
-    public List<RespRequest> take() {
+    public List<ParsedRequest> take() {
         var taken = queued;
         boolean complete = !failed && unfinishedWatches == 0;
         end();
@@ -212,7 +218,7 @@ public final class QueuedTransaction {
         bytes = 0;
         arguments = 0;
         argumentBytes = 0;
-        memory.releaseTransaction();
+        onEnded.run();
         unwatch();
     }
 

@@ -1,0 +1,71 @@
+package org.bellwether.resp.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import java.io.IOException;
+import java.util.Objects;
+import org.bellwether.resp.protocol.ReceivedBytes;
+import org.jspecify.annotations.Nullable;
+
+/// Passes the events of a socket to its [RespConnection], on the node's loop.
+final class SocketEvents extends ChannelInboundHandlerAdapter {
+
+    private final RespPort port;
+    private @Nullable RespConnection connection;
+
+    SocketEvents(RespPort port) {
+        this.port = port;
+    }
+
+    private RespConnection connection() {
+        return Objects.requireNonNull(connection, "not in a pipeline");
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        connection = new RespConnection(port, ctx);
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        connection().onOpened();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        connection().onReceived(message instanceof ReceivedBytes parsed
+                ? parsed
+                : new ReceivedBytes((ByteBuf) message));
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        connection().onWritabilityChanged();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        boolean endsTls = event instanceof SslCloseCompletionEvent
+                && !connection().parts().life().hasSentLast();
+        if (endsTls || event instanceof ChannelInputShutdownEvent) connection().onInputEnd();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        // The commands before a reset run, like those before a close.
+        if (cause instanceof IOException) connection().startLastRequests();
+        connection().fail(cause);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        try {
+            connection().startLastRequests();
+        } finally {
+            connection().onClosed();
+        }
+    }
+}

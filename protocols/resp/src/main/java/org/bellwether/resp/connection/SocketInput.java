@@ -1,0 +1,52 @@
+package org.bellwether.resp.connection;
+
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.Ticker;
+import org.bellwether.frontend.connections.ClientSocket;
+import org.bellwether.frontend.connections.GracefulClose;
+
+/// The receiving side of a connection's socket. [FlowControl] decides whether it is read.
+final class SocketInput {
+
+    private final ClientSocket socket;
+    private final Ticker clock;
+    private final GracefulClose gracefulClose;
+    private long lastReadNanos;
+
+    SocketInput(Channel channel, Ticker clock) {
+        this.socket = ClientSocket.of(channel);
+        this.clock = clock;
+        this.gracefulClose = new GracefulClose(clock::nanoTime);
+        this.lastReadNanos = clock.nanoTime();
+    }
+
+    boolean isReading() {
+        return socket.isReading();
+    }
+
+    void pause() {
+        socket.setReading(false);
+    }
+
+    void resume() {
+        restartSilence();
+        socket.setReading(true);
+    }
+
+    /// Called when bytes arrive, and after a time in which the client had to wait for the server.
+    void restartSilence() {
+        lastReadNanos = clock.nanoTime();
+    }
+
+    long lastReadNanos() {
+        return lastReadNanos;
+    }
+
+    long silentNanos() {
+        return clock.nanoTime() - lastReadNanos;
+    }
+
+    GracefulClose gracefulClose() {
+        return gracefulClose;
+    }
+}
