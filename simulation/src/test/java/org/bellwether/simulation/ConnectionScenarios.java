@@ -2,10 +2,18 @@ package org.bellwether.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bellwether.raft.Message;
+import org.bellwether.resp.config.RespBounds;
+import org.bellwether.simulation.clients.WireClient;
 import org.bellwether.simulation.clients.WireReply;
+import org.bellwether.simulation.cluster.PortSettings;
+import org.bellwether.simulation.sockets.TcpStream;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
+import org.bellwether.transport.PeerMessage;
 
 /// Scenarios for the requests of one Redis connection.
 final class ConnectionScenarios {
@@ -18,7 +26,12 @@ final class ConnectionScenarios {
             ConnectionScenarios::stopAmidTransactions);
 
     static final List<Scenario> ALL = List.of(POP_WITHOUT_QUORUM, GONE_WORKER,
-            TRANSACTIONS_AT_A_STOP);
+            TRANSACTIONS_AT_A_STOP,
+            of("write that fails with the rest of its pipeline unread",
+                    ConnectionScenarios::failBeforeUnreadRest),
+            of("caching client that writes through a replica", ConnectionScenarios::writeCachedKey),
+            of("caching client on a replica that gets no entries",
+                    ConnectionScenarios::writeWhileBehind));
 
     /// Longer than the timeout of a request.
     private static final long OUTAGE = 7 * World.SECOND;
@@ -39,15 +52,20 @@ final class ConnectionScenarios {
 
     private static void popWithoutQuorum(ScriptedCluster cluster) {
         int replica = replicaOf(cluster);
+        cluster.call(replica, "XADD events 1-1 field value");
         var worker = cluster.connect(replica);
         cluster.isolate(replica);
         worker.sendAll("LLEN jobs");
         var pop = worker.send("BRPOP jobs 0");
+        var reader = cluster.connect(replica);
+        reader.sendAll("GET key");
+        var read = reader.send("XREAD BLOCK 0 STREAMS events 0");
         cluster.pass(OUTAGE);
         cluster.heal();
         var reply = cluster.await(pop);
         cluster.require(reply.toString().equals("*jobs job"),
                 "a blocking pop has ended with " + reply);
+        cluster.require(!cluster.await(read).isError(), "a blocking read has failed");
     }
 
     private static void leaveBeforePop(ScriptedCluster cluster) {
@@ -79,5 +97,63 @@ final class ConnectionScenarios {
         cluster.require(replies.size() % commands.size() == 0,
                 "a connection has closed within a transaction");
         cluster.await(FaultCounts.Kind.RESTARTS);
+    }
+
+    private static void failBeforeUnreadRest(ScriptedCluster cluster) {
+        int replica = replicaOf(cluster);
+        var client = cluster.connect(replica, new PortSettings(RespBounds.TIMEOUT, true));
+        cluster.isolate(replica);
+        for (int i = 1; i < PortSettings.NARROW_PIPELINE; i++)
+            client.sendAll("GET session");
+        cluster.pass(World.SECOND / 2);
+        var data = client.send("SET data payload");
+        cluster.pass(World.SECOND / 2);
+        client.sendAll("RPUSH ids data");
+        cluster.expect("the first write fails", cluster.await(data).isError("CLUSTERDOWN"));
+        cluster.heal();
+        cluster.pass(3 * World.SECOND);
+        cluster.require(cluster.call(replica, "LLEN ids").equals("0"),
+                "there is a hole in a pipeline");
+    }
+
+    private static void writeCachedKey(ScriptedCluster cluster) {
+        var client = cachingClient(cluster, replicaOf(cluster));
+        for (var write : List.of("SET key 1", "MULTI;INCR key;EXEC", "GETDEL key",
+                "EVAL return(redis.call('INCR','key')) 0")) {
+            // A connection that many threads share has further requests behind the write.
+            for (long delay = 0; delay < 6 * World.MILLI; delay += World.MILLI / 2) {
+                cluster.await(client.send("SET key 0"));
+                requireInvalidation(cluster, client, write, delay);
+            }
+        }
+    }
+
+    private static void writeWhileBehind(ScriptedCluster cluster) {
+        int replica = replicaOf(cluster);
+        var client = cachingClient(cluster, replica);
+        cluster.drop((_, to, message) -> to == replica
+                && message instanceof PeerMessage.Consensus(Message.Append _));
+        requireInvalidation(cluster, client, "SET key 1", OUTAGE);
+    }
+
+    private static WireClient cachingClient(ScriptedCluster cluster, int node) {
+        var client = cluster.connect(node);
+        client.sendAll("HELLO 3", "CLIENT TRACKING ON");
+        return client;
+    }
+
+    /// @param delay after which another read follows the write
+    private static void requireInvalidation(ScriptedCluster cluster, WireClient client,
+            String write, long delay) {
+        cluster.await(client.send("GET key"));
+        var invalidation = new CompletableFuture<WireReply>();
+        client.onMessage(invalidation::complete);
+        var reply = Stream.of(write.split(";", -1)).map(client::send).toList().getLast();
+        cluster.world.after(delay, () -> client.sendAll("GET other"));
+        cluster.expect("the write succeeds", !cluster.await(reply).isError());
+        // As in Redis, it may follow the reply in the same write, which can arrive in segments.
+        cluster.pass(TcpStream.DELAY_MAX);
+        cluster.require(invalidation.isDone(),
+                "a client still caches the value that its " + write + " has replaced");
     }
 }

@@ -7,7 +7,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ConnectionScenariosTest {
 
     @ParameterizedTest
-    @FieldSource("org.bellwether.simulation.ConnectionScenarios#ALL")
+    @FieldSource({"org.bellwether.simulation.ConnectionScenarios#ALL",
+            "org.bellwether.simulation.AbandonedWriteScenarios#ALL",
+            "org.bellwether.simulation.LateReplyScenarios#ALL"})
     void realCodePasses(Scenario scenario) {
         ScenarioRuns.assertRealCodePasses(scenario);
     }

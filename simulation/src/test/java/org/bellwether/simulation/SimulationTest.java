@@ -85,7 +85,8 @@ class SimulationTest {
             FaultCounts.Kind.BAD_BLOCKS, FaultCounts.Kind.DAMAGED_TABLE_FILES,
             FaultCounts.Kind.PLACEHOLDERS, FaultCounts.Kind.DISTURBED_REPAIRS,
             FaultCounts.Kind.DAMAGED_LOGS, FaultCounts.Kind.SLOW_READERS,
-            FaultCounts.Kind.HALF_CLOSES, FaultCounts.Kind.CLIENT_TIMEOUTS);
+            FaultCounts.Kind.HALF_CLOSES, FaultCounts.Kind.CLIENT_TIMEOUTS,
+            FaultCounts.Kind.RECONNECTS);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)

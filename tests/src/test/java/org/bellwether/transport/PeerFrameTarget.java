@@ -84,6 +84,7 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new PeerMessage.Heaps(Map.of(MEMBER.id(), 9L)), new PeerMessage.LeaderBusy(9),
                 new PeerMessage.JobsReturned(MEMBER.id(), "jobs"),
                 new PeerMessage.JobsRecorded(List.of(1L)),
+                new PeerMessage.LateJobs(List.of(1L), true),
                 new PeerMessage.Integrity(new NodeIntegrity(NodeIntegrity.TableState.CORRUPT,
                         new ScrubStatus(true, false, 1, 2, 3))),
                 new PeerMessage.ClockRequest(1), new PeerMessage.ClockReply(1, 2),

@@ -60,7 +60,7 @@ public final class RespServer implements FrontEnd {
 
     public RespServer(RespBackend backend, String version, RespConfig config, RespBounds bounds) {
         this.loop = backend.node().loop();
-        this.port = new RespPort(backend.node(),
+        this.port = new RespPort(backend.node(), backend.abandoned(),
                 new RespPortState.Setup(version, config, bounds,
                         backend.scripts().newTable(), ClusterCommands::redirection));
         this.state = port.state();

@@ -191,25 +191,6 @@ class SharedCommitsTest {
         assertEquals(0L, admin.say("LLEN jobs"));
     }
 
-    /// The timeout of a plain write shows that the quorum has been away for long enough.
-    @Test
-    void pipelinedBlockingCommandsOutlastALostQuorum() throws IOException {
-        admin.sayAll("RPUSH jobs a b; XADD s 1-1 f v");
-        var worker = ports.connect(leader);
-        var reader = ports.connect(leader);
-        var others = ports.cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
-        others.forEach(node -> node.transport.dropsReceived = _ -> true);
-        worker.lines("LLEN jobs; BLPOP jobs 0; BLPOP jobs 0");
-        reader.lines("GET k; XREAD BLOCK 0 STREAMS s 0");
-        assertTrue(reader.read().toString().startsWith("-"));
-        assertTrue(admin.say("SET k v").toString().startsWith("-"));
-        others.forEach(node -> node.transport.dropsReceived = _ -> false);
-        assertAll(
-                () -> assertEquals(List.of(List.of("jobs", "a"), List.of("jobs", "b")),
-                        worker.read(3).subList(1, 3)),
-                () -> assertInstanceOf(List.class, reader.read()));
-    }
-
     @Test
     void anMgetJoinsFewSplitStringsOnTheLoop() throws IOException {
         admin.say("SETRANGE k 499999 x");

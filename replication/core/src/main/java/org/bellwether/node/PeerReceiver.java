@@ -74,6 +74,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.PlannedStop stop -> redelivery.stops().received(from, stop);
                 case PeerMessage.JobsReturned report -> redelivery.reports().record(report);
                 case PeerMessage.JobsRecorded jobs -> redelivery.records().received(jobs);
+                case PeerMessage.LateJobs jobs -> redelivery.lateReturns().received(jobs);
                 case PeerMessage.Stopping _ -> redelivery.failures().stops(from);
                 case PeerMessage.RequestDropped _ -> redelivery.failures().noteFailure();
                 case PeerMessage.Strained _ -> driver.strain().warnedBy(driver.raft(), from);

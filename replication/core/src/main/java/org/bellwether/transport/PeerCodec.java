@@ -81,6 +81,7 @@ public final class PeerCodec {
     static final int INTEGRITY = 72;
     static final int CLOCK_REQUEST = 73;
     static final int CLOCK_REPLY = 74;
+    static final int LATE_JOBS = 75;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -191,6 +192,11 @@ public final class PeerCodec {
                 finish(begin(64).u8(PONG).i64(tick).i32(vitals.votersReached())
                         .i32(vitals.roundTripTicks()).i32(vitals.fastestSyncMillis())
                         .i32(vitals.medianSyncMillis()), List.of());
+            case PeerMessage.LateJobs(var hashes, boolean areDelivered) -> {
+                var out = begin(16 + Long.BYTES * hashes.size()).u8(LATE_JOBS).i32(hashes.size());
+                hashes.forEach(out::i64);
+                yield finish(out.bool(areDelivered), List.of());
+            }
             case PeerMessage.JobsRecorded(var tags) -> {
                 var out = begin(16 + Long.BYTES * tags.size()).u8(JOBS_RECORDED).i32(tags.size());
                 tags.forEach(out::i64);
@@ -379,6 +385,8 @@ public final class PeerCodec {
                             ? List.of()
                             : in.list(CALLER_BYTES, "callers",
                                     () -> new PeerMessage.Forward.Caller(in.bool(), in.i64())));
+            case LATE_JOBS ->
+                new PeerMessage.LateJobs(in.list(Long.BYTES, "hashes", in::i64), in.bool());
             case JOBS_RECORDED ->
                 new PeerMessage.JobsRecorded(in.list(Long.BYTES, "tags", in::i64));
             case INTEGRITY -> new PeerMessage.Integrity(new NodeIntegrity(readTableState(in),

@@ -451,6 +451,14 @@ public sealed interface PeerMessage {
         }
     }
 
+    /// Names jobs that return because their reply was late, or that have been delivered since.
+    record LateJobs(List<Long> hashes, boolean areDelivered) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V9;
+        }
+    }
+
     /// The sender is about to stop as planned.
     record Stopping() implements PeerMessage {
         @Override

@@ -119,6 +119,7 @@ final class RandomMessages {
         all.add(new PeerMessage.Withdrawal(random.nextLong(), List.of(random.nextInt(9))));
         all.add(new PeerMessage.JobsReturned(new NodeId(new UUID(1, random.nextLong())), "jobs"));
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
+        all.add(new PeerMessage.LateJobs(List.of(random.nextLong()), random.nextBoolean()));
         all.add(new PeerMessage.JobsRecorded(List.of(random.nextLong())));
         all.add(new PeerMessage.Integrity(new NodeIntegrity(
                 List.of(NodeIntegrity.TableState.values()).get(random.nextInt(3)), new ScrubStatus(

@@ -16,12 +16,13 @@ import org.bellwether.simulation.clients.PipelineHistory.Effect;
 import org.bellwether.simulation.clients.PipelineRequests.Request;
 import org.bellwether.simulation.cluster.PortSettings;
 import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.sockets.TcpStream;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
 
 /// One of the [MixedPipelines], with keys of its own. It sends bursts of requests to one node. At
-/// times it reads slowly, gives up on its replies, or closes its sending side early.
+/// times it reads slowly, gives up and reconnects, or closes its sending side early.
 final class PipeliningClient {
 
     private static final Duration LONG_TIMEOUT = Duration.ofSeconds(10);
@@ -219,7 +220,22 @@ final class PipeliningClient {
         needsCheck |= !unanswered.isEmpty();
         while (!unanswered.isEmpty())
             history.add(unanswered.removeFirst().request, Effect.UNKNOWN, this::failuresHalt);
-        end();
+        // By then the node has the end of this connection.
+        world.after(2 * TcpStream.DELAY_MAX, this::reconnect);
+    }
+
+    /// The abandoned writes must not run after those of the new connection. Only a write that has timed
+    /// out on its node may do that.
+    private void reconnect() {
+        if (hasSentAll || hasSeenFailure || !hasSameProcess()
+                || !port.timeout().equals(LONG_TIMEOUT)) {
+            end();
+            return;
+        }
+        world.counts().count(FaultCounts.Kind.RECONNECTS);
+        history.beginPipeline();
+        connection = connect();
+        sendBurst();
     }
 
     /// Deletes the keys unless they need a check, so that snapshots stay small.

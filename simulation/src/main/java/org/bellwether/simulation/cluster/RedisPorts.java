@@ -103,7 +103,7 @@ final class RedisPorts {
 
     /// Whether no connection is open, and none has left anything behind.
     boolean isIdle() {
-        return ports.values().stream().map(RespServer::clientPort)
+        return backend.abandoned().isEmpty() && ports.values().stream().map(RespServer::clientPort)
                 .allMatch(port -> port.connectionCount() == 0 && port.memory().bytes() == 0);
     }
 }

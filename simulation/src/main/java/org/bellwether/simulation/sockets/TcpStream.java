@@ -9,7 +9,7 @@ import org.bellwether.simulation.world.World;
 /// far as the receiver's buffer has room. A character stands for a byte.
 public final class TcpStream {
 
-    private static final long DELAY_MAX = 400 * World.MICRO;
+    public static final long DELAY_MAX = 400 * World.MICRO;
     private static final int SPLIT_PERCENT = 20;
 
     private final World world;

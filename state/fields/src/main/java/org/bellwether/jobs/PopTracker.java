@@ -69,6 +69,9 @@ public interface PopTracker {
         /// @param overlaps whether an earlier pop of the connection has no reply yet
         void onNextPop(boolean overlaps);
 
+        /// Reports the arrival of any request, which shows that the client has not given up.
+        void onRequest();
+
         /// Begins a pop that redelivery covers.
         ///
         /// @return null if the node has too many, so that the pop must run without protection
@@ -106,6 +109,9 @@ public interface PopTracker {
         /// @param keptBytes finds the size of the elements in the write's output
         /// @return whether there are elements to send
         boolean answered(@Nullable Outcome outcome, ToIntFunction<Bytes> keptBytes);
+
+        /// Reports for how long the cluster has delayed the reply.
+        void onDelayed(long nanos);
 
         /// The socket has taken the whole reply, and the client had not closed it before.
         void sent();

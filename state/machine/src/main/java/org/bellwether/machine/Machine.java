@@ -277,6 +277,11 @@ public final class Machine implements ChangeFeed {
         return KeptPops.page(applied, below, popsMax, bytesMax);
     }
 
+    /// See [KeptPops#hashesOf].
+    public List<Long> keptHashes(PopId id, int elementsMax) {
+        return KeptPops.hashesOf(applied, id, elementsMax);
+    }
+
     /// See [KeptPops#isOfLists].
     public boolean isPopOfLists(PopId id) {
         return KeptPops.isOfLists(applied, id);

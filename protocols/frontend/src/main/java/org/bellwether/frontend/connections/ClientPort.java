@@ -224,15 +224,19 @@ public final class ClientPort<C extends ClientConnection> {
 
     /// Logs why a connection failed: an `IOException` is normal, anything else is a bug.
     public void logFailure(Channel channel, Throwable cause) {
-        // The decoder of TLS wraps its errors.
-        if (cause instanceof IOException
-                || cause instanceof DecoderException && cause.getCause() instanceof IOException) {
+        if (isOfSocket(cause)) {
             log.debug("connection from {} broke: {}", channel.remoteAddress(), cause.getMessage());
         } else {
             log.error("closing the connection from {} after an error", channel.remoteAddress(),
                     cause);
             bugListener.accept(cause);
         }
+    }
+
+    public static boolean isOfSocket(Throwable cause) {
+        // The decoder of TLS wraps its errors.
+        return cause instanceof IOException
+                || cause instanceof DecoderException && cause.getCause() instanceof IOException;
     }
 
     /// Sets a listener for the errors of this program that close a connection.

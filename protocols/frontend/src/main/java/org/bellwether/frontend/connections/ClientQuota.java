@@ -73,6 +73,11 @@ public final class ClientQuota {
         bytes = known;
     }
 
+    /// Whether a request waits for memory that others have reserved.
+    public boolean awaitsReservation() {
+        return !memory.holders().containsAll(largeRequests);
+    }
+
     /// Whether answered requests hold reservations until their replies have left.
     public boolean hasLargeReplies() {
         return !answered.isEmpty();

@@ -71,6 +71,8 @@ final class ConnectionPops {
     private boolean hasSentPop;
     private boolean hasDroppedRequest;
     private boolean checksLimit;
+    /// When replies last waited for the client to read, which is no delay of the cluster.
+    private long cloggedNanos = Long.MIN_VALUE;
 
     /// @param mayTakeTokens whether a push of its elements cancels them
     private record RunningPop(TrackedPop delivery, ToIntFunction<Bytes> keptBytes,
@@ -113,6 +115,8 @@ final class ConnectionPops {
     void onRequest(ParsedRequest request) {
         celery.onRequest(request.arguments());
         hasSentPop = hasSentPop || mayTakeJob(request);
+        if (recipient != null) recipient.onRequest();
+        if (scriptRecipient != null) scriptRecipient.onRequest();
         boolean overlaps = !running.isEmpty() || hasWritten();
         if (recipient != null && isPop(request)) recipient.onNextPop(overlaps);
         if (scriptRecipient != null && request.hasEffectsInReply()
@@ -259,9 +263,11 @@ final class ConnectionPops {
 
     /// Called before each reply is written.
     ///
+    /// @param dueNanos   see [ConnectionWait#dueNanosOf]
     /// @param mayDeliver whether the client may get elements
     /// @return whether the reply must be dropped, because the elements in it return to their queue
-    boolean withholds(ParsedRequest request, @Nullable Outcome outcome, boolean mayDeliver) {
+    boolean withholds(ParsedRequest request, @Nullable Outcome outcome, long dueNanos,
+            boolean mayDeliver) {
         if (recordedTag != CeleryMessages.NO_TAG && request.isExec()) reportRecord(outcome);
         var pop = running.isEmpty() ? null : running.remove(request);
         if (pop == null || !pop.delivery.answered(outcome, pop.keptBytes)) return false;
@@ -271,6 +277,7 @@ final class ConnectionPops {
             delivery.abandon();
             return true;
         }
+        delivery.onDelayed(turn.nanos() - Math.max(dueNanos, cloggedNanos));
         written.add(delivery);
         if (outcome instanceof Outcome.Applied(Result.Output(var reply), var _)) {
             long tag = isPop(request) ? CeleryMessages.tagInReply(reply) : CeleryMessages.NO_TAG;
@@ -300,6 +307,10 @@ final class ConnectionPops {
         var redelivery = server.node().redelivery();
         if (redelivery != null && !hasDroppedRequest) redelivery.onRequestDropped();
         hasDroppedRequest = true;
+    }
+
+    void onWritabilityChanged() {
+        cloggedNanos = server.nowNanos();
     }
 
     boolean hasWritten() {

@@ -16,6 +16,7 @@ import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.request.OrderedRequest;
+import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestOrder;
 import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,10 @@ final class ConnectionStore implements RequestOrder.Host {
     private @Nullable StartedRequest lastPop;
     /// The size of the last values that a write has returned.
     private long returnedBytes;
-    private long arrivedRequests;
+    private long lastArrived;
+    private boolean hasWritten;
+    /// Whether the only write so far is small, and takes one trip to the store.
+    private boolean hasOnePlainWrite;
     /// The requests up to this number had arrived before a linearizable read began, and the
     /// connection has only read this node's tables since.
     private long confirmedRequests;
@@ -65,9 +69,8 @@ final class ConnectionStore implements RequestOrder.Host {
         return parts;
     }
 
-    /// Numbers the next request.
     void onArrived(ReceivedRequest request) {
-        request.onArrived(++arrivedRequests, parts.input().lastReadNanos());
+        lastArrived = request.number();
     }
 
     void add(StoreStep step) {
@@ -196,6 +199,10 @@ final class ConnectionStore implements RequestOrder.Host {
     }
 
     void write(Command command, Duration timeout, Consumer<Outcome> caller) {
+        hasOnePlainWrite = !hasWritten && !(command instanceof Sequence)
+                && command.bytes() < COSTLY_VALUE_BYTES
+                && RequestDescription.returnedValuesMax(command) == 0;
+        hasWritten = true;
         if (isLeaderless())
             caller.accept(NO_LEADER);
         else
@@ -229,7 +236,7 @@ final class ConnectionStore implements RequestOrder.Host {
                     () -> read(read, Consistency.LOCAL, request.timeout(), request.caller(done)));
             return;
         }
-        long covered = reads.areLinearizable() ? arrivedRequests : 0;
+        long covered = reads.areLinearizable() ? lastArrived : 0;
         read(read, request.timeout(), request.caller(outcome -> {
             if (outcome instanceof Outcome.Applied) confirmedRequests = covered;
             done.accept(outcome);
@@ -250,6 +257,13 @@ final class ConnectionStore implements RequestOrder.Host {
     }
 
     // A client that leaves.
+
+    /// Whether the store has this write, and runs it before all that it gets later. The leader moves a
+    /// pipeline behind others only after it has run one of its writes.
+    boolean keepsItsPlace(StartedRequest request) {
+        return hasOnePlainWrite && !writes.isHeld() && request.step() instanceof WriteStep step
+                && step.runsByItself();
+    }
 
     /// See [PatientCaller#isCancelled]. As in Redis, a client may send a write and leave.
     boolean drops(@Nullable StartedRequest request, boolean isRepeat) {

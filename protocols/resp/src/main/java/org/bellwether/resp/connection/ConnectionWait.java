@@ -34,6 +34,7 @@ final class ConnectionWait {
     /// Replaces the empty reply of a wait that is ended early.
     private @Nullable String earlyError;
     private boolean hasFoundData;
+    private long lastDelayNanos;
     /// As in Redis, the timeout of a command begins when those before it have stopped blocking.
     private long unblockedNanos;
 
@@ -91,6 +92,7 @@ final class ConnectionWait {
         var error = earlyError;
         hasFoundData = outcome instanceof Outcome.Applied(Result.Output _, var _);
         request = null;
+        lastDelayNanos = wait.delayNanos();
         wait = Wait.ENDED;
         earlyError = null;
         boolean isEmpty = outcome instanceof Outcome.Applied(Result.Absent _, var _);
@@ -105,6 +107,12 @@ final class ConnectionWait {
     private void endWithoutReply(StartedRequest last) {
         last.answer(NO_REPLY);
         pending.endSilently();
+    }
+
+    /// Returns since when a reply would be due, had there been no wait for an element.
+    long dueNanosOf(ReceivedRequest answered) {
+        return Math.max(answered.arrivedNanos(), unblockedNanos)
+                - (answered.blocks() ? lastDelayNanos : 0);
     }
 
     void afterReply(StartedRequest answered) {

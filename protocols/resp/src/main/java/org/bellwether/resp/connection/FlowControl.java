@@ -1,6 +1,7 @@
 package org.bellwether.resp.connection;
 
 import java.time.Duration;
+import java.util.Locale;
 import org.bellwether.frontend.connections.RateLimitedLogger;
 import org.bellwether.frontend.connections.UnreadReplies;
 import org.bellwether.redis.command.CommandFlag;
@@ -25,40 +26,51 @@ final class FlowControl {
     private final PendingRequests pending;
     private final RequestReader reader;
     private final ConnectionWait blocking;
+    private final AbandonedWrites.OfConnection abandoned;
     private final UnreadReplies unreadReplies;
     private final RateLimitedLogger lines;
     /// As of the last [#maySend].
     private boolean awaitsSubscriptions;
 
-    /// What a connection waits for.
+    /// Why a connection waits.
     enum Obstacle {
-        EARLIER_REPLIES("the replies to its earlier requests"), FULL_PIPELINE(
-                "room in its pipeline"), PERMIT("its share of the leader's time"), HELD_WRITE(
-                        "the port's earlier writes"), FAILED_WRITE(
-                                "the reply to a failed write"), UNREAD_REPLIES(
-                                        "its client to read the replies"), MEMORY(
-                                                "memory"), NEXT_TURN(
-                                                        "the next turn of the event loop"), PAUSE(
-                                                                "the end of CLIENT PAUSE"), REDELIVERY(
-                                                                        "the confirmation of earlier pops"), SUBSCRIPTIONS(
-                                                                                "other nodes to learn of its subscriptions");
-
-        private final String text;
-
-        Obstacle(String text) {
-            this.text = text;
-        }
+        /// The next request, or a running one, must run alone.
+        EARLIER_REQUESTS,
+        /// The connection has too many unanswered requests, or too large ones.
+        FULL_PIPELINE,
+        /// It has used its share of the leader's time; see [Admission].
+        NO_PERMIT,
+        /// One of its writes waits for the port's earlier ones.
+        HELD_WRITE,
+        /// See [AbandonedWrites].
+        ABANDONED_WRITE,
+        /// The reply to that write decides whether the connection goes on.
+        FAILED_WRITE,
+        /// The client must read first.
+        UNREAD_REPLIES,
+        /// Replies or large requests must release some first.
+        NO_MEMORY,
+        /// Other connections and the node come first.
+        LONG_TURN,
+        /// An operator has sent `CLIENT PAUSE`.
+        CLIENT_PAUSE,
+        /// Redelivery is at a limit.
+        UNCONFIRMED_POPS,
+        /// Other nodes do not know of them yet.
+        NEW_SUBSCRIPTIONS
     }
 
     /// @param lines limits the debug log of all connections together
     FlowControl(ConnectionStore store, PendingRequests pending, RequestReader reader,
-            ConnectionWait blocking, RateLimitedLogger lines) {
+            ConnectionWait blocking, AbandonedWrites.OfConnection abandoned,
+            RateLimitedLogger lines) {
         this.parts = store.parts();
         this.server = parts.server();
         this.store = store;
         this.pending = pending;
         this.reader = reader;
         this.blocking = blocking;
+        this.abandoned = abandoned;
         this.lines = lines;
         this.unreadReplies = new UnreadReplies(server.memory(), parts.session().connection(),
                 parts.turn()::request);
@@ -70,8 +82,8 @@ final class FlowControl {
 
     private boolean isClear(@Nullable Obstacle obstacle, String action) {
         if (obstacle != null && lines.isDebugDue())
-            log.debug("Redis connection {} waits for {} before it {}", parts.session().id(),
-                    obstacle.text, action);
+            log.debug("Redis connection {} waits before it {}: {}", parts.session().id(),
+                    action, obstacle.name().toLowerCase(Locale.ROOT).replace('_', ' '));
         return obstacle == null;
     }
 
@@ -85,30 +97,41 @@ final class FlowControl {
     Obstacle obstacleToStart(ReceivedRequest next) {
         var inPipeline = obstacleInPipeline(next);
         if (inPipeline != null) return inPipeline;
-        if (!pending.isIdle() && lacksPermit(next)) return Obstacle.PERMIT;
-        if (parts.turn().limit().isReached()) return Obstacle.NEXT_TURN;
-        if (awaitsSubscriptions) return Obstacle.SUBSCRIPTIONS;
-        if (isPaused(next)) return Obstacle.PAUSE;
-        if (parts.pops().holds(next)) return Obstacle.REDELIVERY;
+        if (!pending.isIdle() && lacksPermit(next)) return Obstacle.NO_PERMIT;
+        if (parts.turn().limit().isReached()) return Obstacle.LONG_TURN;
+        if (awaitsSubscriptions) return Obstacle.NEW_SUBSCRIPTIONS;
+        if (isPaused(next)) return Obstacle.CLIENT_PAUSE;
+        if (parts.pops().holds(next)) return Obstacle.UNCONFIRMED_POPS;
         if (parts.output().isClogged()) return Obstacle.UNREAD_REPLIES;
         if (parts.writes().isHeld()) return Obstacle.HELD_WRITE;
         if (store.order().isHalted()) return Obstacle.FAILED_WRITE;
-        return !pending.isIdle() && parts.quota().isFull(parts.writes().expectedBytes())
-                ? Obstacle.MEMORY
-                : null;
+        if (!pending.isIdle() && parts.quota().isFull(parts.writes().expectedBytes()))
+            return Obstacle.NO_MEMORY;
+        return abandoned.holds(next) ? Obstacle.ABANDONED_WRITE : null;
     }
 
-    /// A closed connection gets no further turn, so its requests join the running ones without a
-    /// permit, or never run.
+    /// Whether the next request has timed out behind abandoned writes. Those can wait for each other, so
+    /// without a quorum their timeouts would add up.
+    boolean hasTimedOut(long nowNanos) {
+        var next = pending.firstWaiting();
+        return next != null && pending.isIdle() && !next.mayBlock()
+                && abandoned.isWaiting()
+                && Math.min(nowNanos - next.arrivedNanos(), server.store().stalledNanos()) >= server
+                        .bounds().timeout().toNanos();
+    }
+
+    /// A connection without a socket gets no further turn, so its requests join the running ones
+    /// without a permit, or never run. It waits only for abandoned writes.
     boolean mayStartAtClose(ReceivedRequest next) {
-        return !pending.isIdle() && !store.isPaused() && obstacleInPipeline(next) == null;
+        return (!pending.isIdle() || parts.life().isOrphaned()) && !store.isPaused()
+                && obstacleInPipeline(next) == null && !abandoned.holds(next);
     }
 
     private @Nullable Obstacle obstacleInPipeline(ReceivedRequest next) {
         if (pending.isIdle()) return null;
         if (pending.isFirstAlone() || (pending.hasTries() && !next.canRestart())
                 || !(next.isPipelined() || mayTry(next)))
-            return Obstacle.EARLIER_REPLIES;
+            return Obstacle.EARLIER_REQUESTS;
         return pending.hasRoomFor(next) ? null : Obstacle.FULL_PIPELINE;
     }
 
@@ -181,13 +204,13 @@ final class FlowControl {
 
     private @Nullable Obstacle obstacleToRead() {
         if (isHeldBack()) return Obstacle.HELD_WRITE;
-        if (reader.hasUnparsed()) return Obstacle.EARLIER_REPLIES;
-        if (reader.hasUsedUpTurn()) return Obstacle.NEXT_TURN;
+        if (reader.hasUnparsed()) return Obstacle.EARLIER_REQUESTS;
+        if (reader.hasUsedUpTurn()) return Obstacle.LONG_TURN;
         boolean isAuthenticated = parts.session().auth().isAuthenticated();
         // Many clients read no reply until they have sent their whole pipeline. And only a connection
         // that reads notices that a blocked client is gone.
         if (isAuthenticated && (unreadReplies.letReadOn() || blocking.isBlocked())) return null;
-        if (!reserveForLargeInput()) return Obstacle.MEMORY;
+        if (!reserveForLargeInput()) return Obstacle.NO_MEMORY;
         if (!parts.output().channel().isWritable()) return Obstacle.UNREAD_REPLIES;
         if (isAuthenticated && mayBeLastRequest()) return null;
         int bytesMax = isAuthenticated
@@ -196,7 +219,7 @@ final class FlowControl {
         if (pending.size() >= server.bounds().pipelineMax()
                 || parts.memory().argumentBytes() > bytesMax)
             return Obstacle.FULL_PIPELINE;
-        return !pending.isEmpty() && server.memory().isScarce() ? Obstacle.MEMORY : null;
+        return !pending.isEmpty() && server.memory().isScarce() ? Obstacle.NO_MEMORY : null;
     }
 
     private boolean isHeldBack() {

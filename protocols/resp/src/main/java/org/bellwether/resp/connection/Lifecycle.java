@@ -9,6 +9,7 @@ package org.bellwether.resp.connection;
 /// these three    → DRAINING        the input has ended, or nothing more of it may run
 /// DRAINING       → FLUSHING        the node is closing, so no reply waits for other nodes
 /// these two      → LINGERING       the last reply is on its way
+/// DRAINING       → ORPHANED        the socket is gone, and a write waits for AbandonedWrites
 /// any other      → CLOSED
 /// ```
 final class Lifecycle {
@@ -17,7 +18,7 @@ final class Lifecycle {
     private Retirement retirement = Retirement.NONE;
 
     enum State {
-        OPEN, IN_TRANSACTION, DISMISSED, DRAINING, FLUSHING, LINGERING, CLOSED;
+        OPEN, IN_TRANSACTION, DISMISSED, DRAINING, FLUSHING, LINGERING, ORPHANED, CLOSED;
 
         boolean takesRequests() {
             return this == OPEN || this == IN_TRANSACTION || this == DISMISSED;
@@ -28,7 +29,7 @@ final class Lifecycle {
                 case OPEN, DISMISSED -> before == IN_TRANSACTION;
                 case IN_TRANSACTION -> before == OPEN;
                 case DRAINING -> before.takesRequests();
-                case FLUSHING -> before == DRAINING;
+                case FLUSHING, ORPHANED -> before == DRAINING;
                 case LINGERING -> before == DRAINING || before == FLUSHING;
                 case CLOSED -> before != CLOSED;
             };
@@ -62,7 +63,15 @@ final class Lifecycle {
     }
 
     boolean hasSentLast() {
-        return state == State.LINGERING || state == State.CLOSED;
+        return state == State.LINGERING || !hasSocket();
+    }
+
+    boolean hasSocket() {
+        return !isOrphaned() && !isClosed();
+    }
+
+    boolean isOrphaned() {
+        return state == State.ORPHANED;
     }
 
     boolean isClosed() {
@@ -94,6 +103,11 @@ final class Lifecycle {
 
     void onLastReply() {
         moveTo(State.LINGERING);
+    }
+
+    void orphan() {
+        drain();
+        moveTo(State.ORPHANED);
     }
 
     void close() {

@@ -70,11 +70,19 @@ final class PendingRequests {
         return waiting.peekFirst();
     }
 
+    Iterable<ReceivedRequest> waiting() {
+        return waiting;
+    }
+
     ReceivedRequest removeWaiting() {
         return waiting.removeFirst();
     }
 
     // Started requests.
+
+    Iterable<StartedRequest> started() {
+        return started;
+    }
 
     boolean isIdle() {
         return started.isEmpty();

@@ -62,14 +62,17 @@ final class ReplySender {
     /// Writes replies until the first request that is not answered, or until the client must read.
     void writeReplies() {
         session.tracking().sendInvalidations();
+        boolean hasWrite = false;
         while (hasReplyToWrite()) {
             var first = pending.removeFirst();
+            hasWrite |= first.writes();
             var early = first.earlyReply();
             if (early == null)
                 writeReply(first);
             else if (!isSilent) out.append(early);
             session.tracking().sendInvalidations();
         }
+        if (hasWrite) session.tracking().sendInvalidationsAhead();
     }
 
     private void writeReply(StartedRequest first) {
@@ -82,7 +85,7 @@ final class ReplySender {
         }
         // A client that has closed its sending side looks the same as one that has died.
         boolean isTooLate = parts.pops().isTooLate(request);
-        if (parts.pops().withholds(request, first.outcome(),
+        if (parts.pops().withholds(request, first.outcome(), blocking.dueNanosOf(request),
                 !isSilent && !isTooLate && !parts.writes().hasInputEnded())) {
             isSilent = true;
             if (isTooLate) pending.endSilently();
@@ -114,7 +117,7 @@ final class ReplySender {
     /// Called before the error of a write that has failed because of the cluster. Requests behind
     /// it must not run, and only a closed connection tells the client where its pipeline has ended.
     private void endPipeline() {
-        if (pending.isEmpty() && !reader.hasMore()) {
+        if (pending.isEmpty() && !reader.hasMore() && !parts.input().mayHaveUnread()) {
             store.order().resume();
             return;
         }
@@ -162,8 +165,14 @@ final class ReplySender {
         parts.memory().onRepliesWritten();
     }
 
-    /// Writes a reply although the client has disconnected, if that publishes messages.
-    void finishWithoutClient(StartedRequest started) {
+    /// Releases the answered requests of a client that has disconnected.
+    void finishWithoutClient() {
+        while (pending.isFirstAnswered())
+            publishMessagesOf(pending.removeFirst());
+    }
+
+    /// Messages are published when their reply is written.
+    private void publishMessagesOf(StartedRequest started) {
         var request = started.parsed();
         hasDroppedRequest |= hasPipelineEnded || started.isInterrupted();
         if (started.earlyReply() != null || announcesDroppedWrite(request)

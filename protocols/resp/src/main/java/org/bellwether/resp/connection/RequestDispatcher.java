@@ -2,9 +2,11 @@ package org.bellwether.resp.connection;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.resp.protocol.MessageOrder;
 import org.bellwether.resp.protocol.RespWriter;
 import org.bellwether.resp.session.Action;
@@ -17,6 +19,9 @@ import org.bellwether.resp.session.Session;
 /// Starts the requests of one connection. Each is refused, redirected, queued for a transaction, answered at once, or passed
 /// to its command.
 final class RequestDispatcher {
+    private static final Outcome TIMED_OUT = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
+            "no quorum completed the earlier writes to its keys in time");
+
     private final RespPortState server;
     private final Session session;
     private final PendingRequests pending;
@@ -56,6 +61,16 @@ final class RequestDispatcher {
             next.setStarted(turn.nanos());
             start(pending.removeWaiting());
         }
+    }
+
+    /// Fails the first waiting write; see [FlowControl#hasTimedOut].
+    void failNext() {
+        var request = pending.removeWaiting();
+        session.begin(request.name());
+        var started = pending.start(request);
+        if (request.isExec()) session.multi().end();
+        started.setFormat(ReplyFormats.OK);
+        started.acceptOfWrite(TIMED_OUT);
     }
 
     /// As in Redis, a client may send commands and leave.

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.bellwether.api.Limits;
+import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
@@ -17,7 +18,6 @@ import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RespWriter;
 import org.bellwether.resp.session.ClientTotals;
 import org.bellwether.resp.session.RespPortState;
-import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.Session;
 import org.bellwether.resp.session.SessionConnection;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +35,7 @@ final class RespConnection implements SessionConnection {
     private final PendingRequests pending;
     private final ConnectionWait blocking;
     private final RequestReader reader;
+    private final AbandonedWrites.OfConnection abandoned;
     private final FlowControl flow;
     private final RequestDispatcher dispatcher;
     private final ReplySender sender;
@@ -60,7 +61,8 @@ final class RespConnection implements SessionConnection {
         this.blocking = new ConnectionWait(parts, pending);
         this.reader = new RequestReader(parts, port.parsing, pending, this::onRequest,
                 this::onRest);
-        this.flow = new FlowControl(store, pending, reader, blocking, port.flowLog);
+        this.abandoned = port.abandoned.new OfConnection(store, pending);
+        this.flow = new FlowControl(store, pending, reader, blocking, abandoned, port.flowLog);
         this.dispatcher = new RequestDispatcher(parts, pending, blocking, flow, port.answered);
         this.sender = new ReplySender(store, pending, reader, blocking, port.answered);
         this.batched = new BatchedGets(store, reader, flow);
@@ -100,15 +102,12 @@ final class RespConnection implements SessionConnection {
     }
 
     private void onRequest(ReceivedRequest request) {
+        request.onArrived(port.abandoned.nextNumber(), parts.input().lastReadNanos());
         store.onArrived(request);
         parts.pops().onRequest(request);
         dispatcher.add(request);
-        if (!request.is(ServedCommand.Trait.NEVER_QUEUED) || request.name().endsWith("watch"))
-            return;
-        if (request.name().equals("multi"))
-            life.onTransactionBegun();
-        else
-            life.onTransactionEnded();
+        if (request.beginsTransaction()) life.onTransactionBegun();
+        if (request.endsTransaction()) life.onTransactionEnded();
     }
 
     private void onRest(ParseResult rest) {
@@ -139,19 +138,20 @@ final class RespConnection implements SessionConnection {
         reader.endTurn();
         if (life.has(Lifecycle.Retirement.FULL)) busyNanos = server.nowNanos();
         try {
-            if (!life.isClosed()) advance();
+            if (life.hasSocket()) advance();
+            if (life.isOrphaned()) advanceOrphan();
         } catch (Throwable broken) {
             fail(broken);
         }
-        while (life.isClosed() && pending.isFirstAnswered())
-            sender.finishWithoutClient(pending.removeFirst());
+        if (!life.hasSocket()) sender.finishWithoutClient();
+        abandoned.onProgress();
         parts.turn().onDone();
         var next = pending.firstWaiting();
-        if (next == null || life.isClosed()) return;
+        if (next == null || !life.hasSocket()) return;
         // An obstacle that has ended during this turn has requested no other.
         var obstacle = flow.obstacleToStart(next);
         if (obstacle == null) activate();
-        if (obstacle == FlowControl.Obstacle.NEXT_TURN)
+        if (obstacle == FlowControl.Obstacle.LONG_TURN)
             parts.turn().limit().postpone(this::activate);
     }
 
@@ -183,6 +183,7 @@ final class RespConnection implements SessionConnection {
     void onWritabilityChanged() {
         flow.onWritabilityChanged();
         timeouts.onWritabilityChanged();
+        parts.pops().onWritabilityChanged();
         activate();
     }
 
@@ -193,6 +194,11 @@ final class RespConnection implements SessionConnection {
         if (life.state() == Lifecycle.State.DISMISSED && pending.isEmpty() && input.isReading()
                 && input.silentNanos() > GracefulClose.QUIET.toNanos())
             endAfterThis();
+        abandoned.withdrawIfStuck();
+        if (flow.hasTimedOut(nowNanos)) {
+            abandoned.resume();
+            dispatcher.failNext();
+        }
         if (timeouts.isExceeded(nowNanos, idleTimeout)) close();
     }
 
@@ -210,13 +216,34 @@ final class RespConnection implements SessionConnection {
     }
 
     private void drainIfComplete() {
-        if (parts.writes().hasInputEnded() && !reader.hasUnparsed()) life.drain();
+        if (!parts.writes().hasInputEnded() || reader.hasUnparsed()) return;
+        life.drain();
+        abandoned.onLeft();
     }
 
-    void startLastRequests() {
+    /// Called when the socket is reset or closed. The requests before that still run.
+    ///
+    /// @return whether the connection must stay for them, and calls [#onClosed] itself
+    boolean onSocketLost() {
+        if (!life.hasSocket()) return life.isOrphaned();
         parts.writes().onInputEnd();
+        startLastRequests();
+        if (!abandoned.hasHeldNext()) return false;
+        life.orphan();
+        reader.close();
+        onInputEnd();
+        return true;
+    }
+
+    private void startLastRequests() {
         dispatcher.startAtClose();
         store.order().advance();
+    }
+
+    private void advanceOrphan() {
+        sender.finishWithoutClient();
+        startLastRequests();
+        if (!abandoned.isWaiting() || !pending.hasWaiting() || store.order().isHalted()) close();
     }
 
     void onClosed() {
@@ -317,6 +344,8 @@ final class RespConnection implements SessionConnection {
 
     @Override
     public void fail(Throwable cause) {
+        // After a bug, a request may never be answered.
+        if (!ClientPort.isOfSocket(cause)) abandoned.withdraw();
         if (life.isClosed()) return;
         server.clientPort().logFailure(channel(), cause);
         close();
@@ -324,7 +353,10 @@ final class RespConnection implements SessionConnection {
 
     @Override
     public void close() {
-        stop();
+        if (life.isOrphaned())
+            onClosed();
+        else
+            stop();
         var _ = channel().close();
     }
 
@@ -334,6 +366,7 @@ final class RespConnection implements SessionConnection {
         pending.dropUnsent();
         blocking.end();
         parts.quota().close();
+        abandoned.onLeft();
     }
 
     // Messages that reply to no request.
@@ -388,8 +421,10 @@ final class RespConnection implements SessionConnection {
 
     @Override
     public long recount() {
-        return parts.quota().count(reader.heldBytes() + pending.heldBytes() + session().heldBytes()
-                + parts.output().unsentBytes());
+        return parts.quota()
+                .count(abandoned.heldBytes() + reader.heldBytes() + pending.heldBytes()
+                        + session().heldBytes()
+                        + parts.output().unsentBytes());
     }
 
     @Override

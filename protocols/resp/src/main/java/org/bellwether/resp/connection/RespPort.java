@@ -21,6 +21,7 @@ public final class RespPort {
 
     private static final Logger log = LoggerFactory.getLogger(RespPort.class);
 
+    final AbandonedWrites abandoned;
     final PortTurns turns;
     final PortParsing parsing;
     final Admission admission = new Admission();
@@ -34,7 +35,8 @@ public final class RespPort {
     private final RateLimitedLogger crossProtocolLog = new RateLimitedLogger(log);
     private final RateLimitedLogger gapLog = new RateLimitedLogger(log);
 
-    public RespPort(RespNode node, RespPortState.Setup setup) {
+    public RespPort(RespNode node, AbandonedWrites abandoned, RespPortState.Setup setup) {
+        this.abandoned = abandoned;
         this.clientPort = new ClientPort<>("Redis clients", setup.bounds().connectionsMax(),
                 setup.bounds().heldBytesMax(), node.loop().ticker());
         this.state = new RespPortState(node, setup, clientPort,

@@ -55,17 +55,20 @@ final class SocketEvents extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // The commands before a reset run, like those before a close.
-        if (cause instanceof IOException) connection().startLastRequests();
-        connection().fail(cause);
+        if (cause instanceof IOException && connection().onSocketLost()) {
+            var _ = ctx.close();
+        } else {
+            connection().fail(cause);
+        }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        boolean stays = false;
         try {
-            connection().startLastRequests();
+            stays = connection().onSocketLost();
         } finally {
-            connection().onClosed();
+            if (!stays) connection().onClosed();
         }
     }
 }

@@ -12,12 +12,15 @@ final class SocketInput {
     private final Ticker clock;
     private final GracefulClose gracefulClose;
     private long lastReadNanos;
+    /// From then on, the socket has delivered what had piled up while it was paused.
+    private long caughtUpNanos;
 
     SocketInput(Channel channel, Ticker clock) {
         this.socket = ClientSocket.of(channel);
         this.clock = clock;
         this.gracefulClose = new GracefulClose(clock::nanoTime);
         this.lastReadNanos = clock.nanoTime();
+        this.caughtUpNanos = lastReadNanos;
     }
 
     boolean isReading() {
@@ -30,7 +33,13 @@ final class SocketInput {
 
     void resume() {
         restartSilence();
+        caughtUpNanos = lastReadNanos + GracefulClose.QUIET.toNanos();
         socket.setReading(true);
+    }
+
+    /// Whether back-pressure may have left bytes in the socket.
+    boolean mayHaveUnread() {
+        return !isReading() || clock.nanoTime() - caughtUpNanos < 0;
     }
 
     /// Called when bytes arrive, and after a time in which the client had to wait for the server.

@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
@@ -20,6 +22,7 @@ import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.request.RequestOrder;
 import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ParsedRequest;
 import org.bellwether.resp.session.PoppingScript;
 import org.bellwether.resp.session.RespRequest;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,8 @@ final class StartedRequest implements RespRequest {
     private final boolean isMute;
     private final boolean isWritingExec;
     private final boolean isPoppingExec;
+    /// Null unless this is an `EXEC`. A large one must not keep a second copy of its arguments.
+    private final @Nullable List<ParsedRequest> transaction;
     private State state = State.PLANNING;
     private boolean writes;
     private @Nullable StoreStep step;
@@ -50,15 +55,17 @@ final class StartedRequest implements RespRequest {
 
     /// ```
     /// PLANNING → ORDERED   it has a step, with a place behind those of earlier requests
-    /// both     → ANSWERED  the command or the store has answered; the reply waits for its turn
+    /// these    → APPLYING  its write is committed, and its client must also get the local effects
+    /// all      → ANSWERED  the reply waits only for its turn
     /// ```
     private enum State {
-        PLANNING, ORDERED, ANSWERED;
+        PLANNING, ORDERED, APPLYING, ANSWERED;
 
         boolean mayFollow(State before) {
             return switch (this) {
                 case PLANNING -> false;
                 case ORDERED -> before == PLANNING;
+                case APPLYING -> before == PLANNING || before == ORDERED;
                 case ANSWERED -> before != ANSWERED;
             };
         }
@@ -81,6 +88,9 @@ final class StartedRequest implements RespRequest {
         var session = received.session();
         this.database = session.database();
         this.isMute = session.replies().isMute();
+        this.transaction = received.isExec() && !session.multi().isLarge()
+                ? session.multi().queued()
+                : null;
         this.isWritingExec = received.isExec() && session.multi().writes();
         this.isPoppingExec = received.isExec()
                 && session.multi().queued().stream().anyMatch(parts.pops()::mayTakeJob);
@@ -288,7 +298,25 @@ final class StartedRequest implements RespRequest {
         if (outcome instanceof Outcome.Applied(var found, var _))
             parts.server().counters().countLookups(found);
         answer = new Answer.OfStore(outcome);
-        onAnswered();
+        if (writes && session().observesChanges()
+                && outcome instanceof Outcome.Applied(var _, var at)
+                && !session().reads().isApplied(at))
+            answerWhenApplied();
+        else
+            onAnswered();
+    }
+
+    /// A replica gets an outcome before it applies the write, and only then tells its clients of the
+    /// change. If it lags too far, the client must drop its whole cache instead.
+    private void answerWhenApplied() {
+        moveTo(State.APPLYING);
+        // This asks the leader for its commit index, which an idle one tells only with its next heartbeat.
+        parts.server().store().awaitCaughtUp(Consistency.LINEARIZABLE,
+                Limits.RESP_COPIES_PATIENCE, caughtUp -> {
+                    if (!(caughtUp instanceof Outcome.Applied))
+                        session().tracking().invalidateAll();
+                    onAnswered();
+                });
     }
 
     private void onAnswered() {
@@ -370,6 +398,12 @@ final class StartedRequest implements RespRequest {
     /// Whether the reply is dropped, because the client has switched replies off.
     boolean isMute() {
         return isMute;
+    }
+
+    /// Returns the commands that it runs; null for a large transaction.
+    @Nullable
+    List<ParsedRequest> commands() {
+        return received.isExec() ? transaction : List.of(received);
     }
 
     boolean mayTakeJob() {

@@ -24,8 +24,10 @@
 /// 1. **Requests are dropped only as a tail** ([PendingRequests#dropWaiting]), and none is read
 ///    after that.
 /// 2. **A write that the cluster fails halts the `RequestOrder`,** so no later one runs (ADR 4).
-/// 3. **The connection goes on only if nothing follows that write.** Otherwise it closes, because
-///    RESP does not mark the end of a pipeline.
+/// 3. **The connection goes on only if nothing follows that write,** also in a socket that it has
+///    not been reading. Otherwise it closes, because RESP does not mark the end of a pipeline.
+///
+/// A pipeline also keeps its place after its client has left; see [AbandonedWrites].
 ///
 /// ## Why each pop is delivered or returned
 ///

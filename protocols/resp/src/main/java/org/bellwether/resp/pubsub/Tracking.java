@@ -45,14 +45,18 @@ public final class Tracking {
         private long bytes;
         /// Number of reads that must be answered first.
         private long afterReads;
+        /// Whether it has been sent ahead of those reads, with all its keys.
+        private boolean isSentAhead;
 
         void add(Bytes key) {
+            isSentAhead = false;
             if (all || !keys.add(key)) return;
             bytes += key.length() + Limits.RESP_STALE_KEY_BYTES;
             if (bytes > Limits.RESP_STALE_BYTES_MAX) addAll();
         }
 
         void addAll() {
+            isSentAhead = false;
             all = true;
             keys.clear();
             bytes = 0;
@@ -224,7 +228,8 @@ public final class Tracking {
         connection.activate();
     }
 
-    void invalidateAll() {
+    public void invalidateAll() {
+        if (options == null) return;
         currentBatch().addAll();
         connection.activate();
     }
@@ -301,6 +306,15 @@ public final class Tracking {
                 && batches.getFirst().afterReads <= readsAnswered
                 && !connection.isClogged())
             send(batches.removeFirst());
+    }
+
+    /// Called after the reply to a write, whose invalidations must not wait for later reads. The batches
+    /// are sent again behind those reads.
+    public void sendInvalidationsAhead() {
+        for (var batch : batches.isEmpty() ? List.<Batch>of() : List.copyOf(batches)) {
+            if (!batch.isSentAhead) send(batch);
+            batch.isSentAhead = true;
+        }
     }
 
     /// RESP3 has its own type for invalidations. A RESP2 client gets them only on another connection, as messages.

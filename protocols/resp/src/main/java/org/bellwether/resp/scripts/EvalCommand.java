@@ -24,6 +24,7 @@ record EvalCommand(NodeScripts scripts, Source source,
         boolean isReadOnly) implements Action.ScriptStarter {
     static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
     static final int FIRST_KEY = 3;
+    private static final int KEPT_KEYS_MAX = 1_024;
 
     /// The meaning of the first argument.
     enum Source {
@@ -76,12 +77,21 @@ record EvalCommand(NodeScripts scripts, Source source,
         script.add(request.parsed());
         var format = new ScriptReply(request, script);
         if (!request.parsed().onlyReads()) {
-            request.parsed().keepArguments(FIRST_KEY);
+            request.parsed().keepArguments(FIRST_KEY + keptKeys(request.arguments()));
             request.writeScript(script, format);
             return;
         }
         request.readScript(script.encode(List.of()), format,
                 read -> mustRepeatAsWrite(request, read));
+    }
+
+    /// The connection needs the keys if its client leaves. Without them, it assumes any key.
+    private int keptKeys(Arguments arguments) {
+        try {
+            return Math.min(keyCount(arguments), KEPT_KEYS_MAX);
+        } catch (CommandError repeatedWhenItRuns) {
+            return 0;
+        }
     }
 
     private record ScriptReply(RespRequest request, ClientScript script) implements ReplyFormat {

@@ -180,6 +180,20 @@ public class ParsedRequest {
         return isExec || action instanceof Action.RunsScript;
     }
 
+    /// Whether it is a write of keys, or a script that may write.
+    public boolean mayChangeKeys() {
+        return mayWrite() || (action instanceof Action.RunsScript && !onlyReads());
+    }
+
+    public boolean beginsTransaction() {
+        return is(ServedCommand.Trait.NEVER_QUEUED) && name().equals("multi");
+    }
+
+    public boolean endsTransaction() {
+        return isExec || (is(ServedCommand.Trait.NEVER_QUEUED) && !beginsTransaction()
+                && !name().endsWith("watch"));
+    }
+
     /// Whether an open transaction queues the request.
     public boolean joinsTransaction() {
         return session.multi().isOpen() && !isExec && !is(ServedCommand.Trait.NEVER_QUEUED);

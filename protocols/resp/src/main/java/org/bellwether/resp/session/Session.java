@@ -203,6 +203,11 @@ public final class Session implements CommandContext {
         return !subscriptions.isEmpty() || isMonitoring() || isExporting();
     }
 
+    /// Whether the client gets invalidations or messages, which its own writes can cause.
+    public boolean observesChanges() {
+        return tracking.options() != null || !subscriptions.isEmpty();
+    }
+
     boolean isMonitoring() {
         return server.node().monitors().has(connection);
     }

@@ -31,8 +31,13 @@ public final class SessionReads {
     public Consistency next() {
         var wanted = chosen();
         if (!wanted.equals(Consistency.LOCAL)) return wanted;
-        if (seen.compareTo(applied) > 0) applied = store.node().revision();
-        return seen.compareTo(applied) > 0 ? new Consistency.AtLeast(seen) : Consistency.LOCAL;
+        return isApplied(seen) ? Consistency.LOCAL : new Consistency.AtLeast(seen);
+    }
+
+    /// Whether this node has applied the revision.
+    public boolean isApplied(Revision revision) {
+        if (revision.compareTo(applied) > 0) applied = store.node().revision();
+        return revision.compareTo(applied) <= 0;
     }
 
     /// The consistency that the client has chosen, or the default of its port.

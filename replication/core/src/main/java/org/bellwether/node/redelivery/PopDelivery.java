@@ -1,5 +1,6 @@
 package org.bellwether.node.redelivery;
 
+import java.time.Duration;
 import java.util.function.ToIntFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class PopDelivery implements TrackedPop {
     /// The confirmation of small members takes far longer than their size says.
     private static final int MEMBER_COST_FACTOR = 16;
+    /// Clients have no shorter timeouts, and a routine handover takes far less.
+    static final long LATE_NANOS = Duration.ofSeconds(1).toNanos();
 
     final PopId id;
     final Recipient recipient;
@@ -27,6 +30,8 @@ public final class PopDelivery implements TrackedPop {
     long sentNanos;
     private long tag = CeleryMessages.NO_TAG;
     private int bytes;
+    private long delayNanos;
+    private long requestsBeforeReply;
     private boolean mayHaveMembers = true;
 
     /// ```
@@ -35,7 +40,7 @@ public final class PopDelivery implements TrackedPop {
     /// SENT, IN_DOUBT → CONFIRMING     at the next pop; or after 3 s, or 30 s in doubt
     /// CONFIRMING → CONFIRMED          the confirmation is committed
     /// RUNNING  → GIVEN_UP             it took nothing, or its reply cannot be sent
-    /// SENT, IN_DOUBT → GIVEN_UP       the connection has closed, and the pop is at risk
+    /// SENT, IN_DOUBT → GIVEN_UP       the connection has closed, and the pop is at risk or was late
     /// ```
     enum State {
         RUNNING, SENT, IN_DOUBT, CONFIRMING, CONFIRMED, GIVEN_UP;
@@ -128,7 +133,18 @@ public final class PopDelivery implements TrackedPop {
     }
 
     @Override
+    public void onDelayed(long nanos) {
+        delayNanos += nanos;
+    }
+
+    /// Whether the client may have timed out just before the reply arrived.
+    boolean mayHaveBeenTooLate() {
+        return delayNanos >= LATE_NANOS && recipient.requests() == requestsBeforeReply;
+    }
+
+    @Override
     public void sent() {
+        requestsBeforeReply = recipient.requests();
         owner.sent(this);
     }
 

@@ -14,6 +14,7 @@ public final class Recipient implements PopTracker.PoppingClient {
     private boolean pipelines;
     private final long openedNanos;
     private long pops;
+    private long requests;
 
     Recipient(Redelivery owner) {
         this.openedNanos = owner.failures().nowNanos();
@@ -30,6 +31,15 @@ public final class Recipient implements PopTracker.PoppingClient {
                 && sent.getFirst().state() == PopDelivery.State.IN_DOUBT)
             owner.confirm(sent.getFirst());
         if (!sent.isEmpty() && (!pipelines || owner.isHalfFull())) owner.confirm(sent.getFirst());
+    }
+
+    @Override
+    public void onRequest() {
+        requests++;
+    }
+
+    long requests() {
+        return requests;
     }
 
     @Override

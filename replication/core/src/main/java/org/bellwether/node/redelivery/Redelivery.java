@@ -5,8 +5,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import org.bellwether.api.Bytes;
@@ -46,7 +48,7 @@ public final class Redelivery implements PopTracker {
     private static final long BATCH_NANOS = Duration.ofMillis(20).toNanos();
     private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int BATCHES_IN_FLIGHT_MAX = 8;
-    private static final int CLOSED_AT_RISK_MAX = 16_384;
+    private static final int CAUSES_MAX = 16_384;
 
     private final RedeliveryParts parts;
     private final FailureWatch failures;
@@ -54,8 +56,9 @@ public final class Redelivery implements PopTracker {
     private final OrphanSweep sweep;
     private final ReturnReports reports;
     private final JobRecords records;
+    private final LateReturns lateReturns;
     /// The latest pops that were given up after their replies were sent.
-    private final SequencedSet<PopId> closedAtRisk = new LinkedHashSet<>();
+    private final SequencedMap<PopId, ReturnCause> causes = new LinkedHashMap<>();
     /// The pops that must not return: from their start until their confirmation is committed.
     private final Set<PopId> known = new HashSet<>();
     /// These three are in the order of time, and have no pop in common.
@@ -86,6 +89,7 @@ public final class Redelivery implements PopTracker {
         this.stops = new PlannedStops(parts, failures);
         this.reports = new ReturnReports(parts);
         this.records = new JobRecords(parts, this::onRecorded);
+        this.lateReturns = new LateReturns(parts, failures);
         this.sweep = new OrphanSweep(parts, reports, this::whyOwnPopReturns);
     }
 
@@ -176,7 +180,13 @@ public final class Redelivery implements PopTracker {
         }
         var id = new PopId(parts.settings().self(), ++lastNumber);
         known.add(id);
-        return new PopDelivery(this, recipient, id, risk);
+        var pop = new PopDelivery(this, recipient, id, risk);
+        // During a pause of this process, the request has waited in its socket.
+        var pauses = parts.context().pauses();
+        long pause = Math.max(pauses.intervalNanos(),
+                pauses.sinceTickNanos(parts.platform().loop().nanoTime()));
+        if (pause >= PopDelivery.LATE_NANOS) pop.onDelayed(pause);
+        return pop;
     }
 
     boolean isHalfFull() {
@@ -240,24 +250,27 @@ public final class Redelivery implements PopTracker {
     }
 
     private void decideClosed(PopDelivery pop, boolean isAtRisk) {
-        if (!parts.rules().requeuesAtClose(isAtRisk)) {
+        if (parts.rules().requeuesAtClose(isAtRisk))
+            returnSent(pop, ReturnCause.CLOSED_AFTER_FAILURE);
+        else if (pop.mayHaveBeenTooLate() && lateReturns.tryAdd(pop))
+            returnSent(pop, ReturnCause.LATE_REPLY);
+        else
             confirm(pop);
-            return;
-        }
+    }
+
+    private void returnSent(PopDelivery pop, ReturnCause cause) {
         giveUp(pop);
-        log.debug("redelivery: the jobs of pop {} will return, because its client disconnected"
-                + " after a node failed or stopped", pop.id.number());
-        closedAtRisk.add(pop.id);
-        if (closedAtRisk.size() > CLOSED_AT_RISK_MAX) closedAtRisk.removeFirst();
+        log.debug("redelivery: the jobs of pop {} will return, because {}", pop.id.number(),
+                cause.describe("this node"));
+        causes.put(pop.id, cause);
+        if (causes.size() > CAUSES_MAX) causes.pollFirstEntry();
     }
 
     /// Returns null if this process will still decide the pop.
     private @Nullable ReturnCause whyOwnPopReturns(PopId id) {
         if (!parts.rules().requeuesOwn(known.contains(id))) return null;
         if (id.number() <= firstNumber || id.number() > lastNumber) return ReturnCause.RESTART;
-        return closedAtRisk.contains(id)
-                ? ReturnCause.CLOSED_AFTER_FAILURE
-                : ReturnCause.REPLY_NOT_SENT;
+        return causes.getOrDefault(id, ReturnCause.REPLY_NOT_SENT);
     }
 
     // For the node.
@@ -268,6 +281,10 @@ public final class Redelivery implements PopTracker {
 
     public JobRecords records() {
         return records;
+    }
+
+    public LateReturns lateReturns() {
+        return lateReturns;
     }
 
     public FailureWatch failures() {
@@ -324,6 +341,7 @@ public final class Redelivery implements PopTracker {
 
     public void onHeartbeat() {
         reports.publishIfDue();
+        lateReturns.forgetOldest();
         records.send(failures.hasStopAround(failures.nowNanos()));
         if (queues.isOff() && known.isEmpty()) {
             failures.forgetMembers();
@@ -374,6 +392,7 @@ public final class Redelivery implements PopTracker {
         while (!toConfirm.isEmpty() && ids.size() < parts.batchPopsMax()
                 && bytes < RedeliveryParts.BATCH_BYTES_MAX) {
             var pop = toConfirm.removeFirst();
+            lateReturns.onDelivered(pop);
             batch.add(pop);
             ids.add(pop.id);
             bytes += pop.batchBytes();

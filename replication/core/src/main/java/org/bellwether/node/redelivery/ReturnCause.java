@@ -6,6 +6,8 @@ enum ReturnCause {
     REPLY_NOT_SENT("%s could not send the reply"),
     /// See [PopDelivery#isAtRisk].
     CLOSED_AFTER_FAILURE("a client of %s disconnected just after a node failed or stopped"),
+    /// See [PopDelivery#mayHaveBeenTooLate].
+    LATE_REPLY("a client of %s disconnected just after a late reply"),
     /// An earlier process of the node has made the pop.
     RESTART("%s restarted before it confirmed the delivery"),
     /// The leader has decided.

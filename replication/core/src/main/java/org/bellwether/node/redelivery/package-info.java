@@ -26,6 +26,7 @@
 ///    kept, so the first one in the log counts.
 /// 2. **A closed connection is no loss,** unless a failure could make that client drop its job:
 ///    see [PopDelivery#isAtRisk]. A worker that connects for each pop therefore gets each job once.
+///    A client may also have timed out on a late reply, which returns a job [only once][LateReturns].
 /// 3. **A token that is pushed back is no longer kept.** The push names the pops of its connection
 ///    (`HeldElements`), and cancels the copy in the same write (`PushedElements`). Libraries push
 ///    equal jobs as new ones, so their queues are exempt.

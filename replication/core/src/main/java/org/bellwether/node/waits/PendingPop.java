@@ -1,5 +1,6 @@
 package org.bellwether.node.waits;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.WaitingCall;
@@ -10,7 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /// A call of a client of this node that takes elements. [WaitingPops] changes its state.
 final class PendingPop extends PendingWait {
+    /// After such a wait for an element, an earlier stall has no bearing on the reply.
+    private static final long LONG_WAIT_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final WaitingPops owner;
+    /// When the call reached its node.
+    private final long arrivedNanos;
+    /// The same, but later by its waits for an element.
+    private long delayedSinceNanos;
+    /// Null unless the call waits for an element.
+    private @Nullable Long waitsSinceNanos;
     /// In which the call has entered the leader's queues; null if it is in none.
     @Nullable
     SessionToLeader session;
@@ -32,6 +42,29 @@ final class PendingPop extends PendingWait {
             Consumer<? super Outcome> reply) {
         super(registry, call, reply);
         this.owner = owner;
+        this.arrivedNanos = beganNanos - waitedNanos();
+        this.delayedSinceNanos = arrivedNanos;
+    }
+
+    /// Called when a leader has no element for the call.
+    void onQueued(WaitPlace inQueue) {
+        place = inQueue;
+        if (waitsSinceNanos == null) waitsSinceNanos = nowNanos();
+    }
+
+    void onAccepted(RequestId.BlockedPop id) {
+        acceptance = id;
+        long waited = waitsSinceNanos == null ? 0 : nowNanos() - waitsSinceNanos;
+        delayedSinceNanos = waited >= LONG_WAIT_NANOS ? nowNanos() : delayedSinceNanos + waited;
+        waitsSinceNanos = null;
+    }
+
+    /// Any time beyond the call's timeout is a delay.
+    @Override
+    public long delayNanos() {
+        var overdue = Duration.ofNanos(nowNanos() - arrivedNanos).minus(call.timeout());
+        return Math.max(nowNanos() - delayedSinceNanos,
+                call.timeout().isZero() || overdue.isNegative() ? 0 : overdue.toNanos());
     }
 
     @Override

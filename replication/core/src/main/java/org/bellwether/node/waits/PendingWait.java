@@ -43,6 +43,10 @@ abstract sealed class PendingWait implements Wait permits PendingPop, WaitingRea
         return reply instanceof PatientCaller caller ? caller.waitedNanos() : 0;
     }
 
+    long nowNanos() {
+        return registry.nowNanos();
+    }
+
     boolean isAnswered() {
         return reply == null;
     }

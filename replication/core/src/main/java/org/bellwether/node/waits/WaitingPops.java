@@ -97,8 +97,9 @@ final class WaitingPops {
     private void accept(PendingPop pop, SessionToLeader in) {
         parts.checks().require(!pop.isAnswered() && !pop.hasAccepted(),
                 "a blocking pop was about to take an element that no client would get");
-        pop.acceptance = new RequestId.BlockedPop(parts.self(), in.id, pop.id, in.hasReceipts);
-        parts.sent().addAcceptance(pop.acceptance, in.leader,
+        var id = new RequestId.BlockedPop(parts.self(), in.id, pop.id, in.hasReceipts);
+        pop.onAccepted(id);
+        parts.sent().addAcceptance(id, in.leader,
                 outcome -> acceptanceEnded(pop, outcome));
     }
 
@@ -229,7 +230,7 @@ final class WaitingPops {
     }
 
     private void queued(PendingPop pop, WaitPlace place) {
-        pop.place = place;
+        pop.onQueued(place);
         resume(pop);
     }
 

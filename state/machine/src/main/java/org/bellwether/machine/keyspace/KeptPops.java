@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.PopId;
@@ -59,6 +60,29 @@ public final class KeptPops {
         var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
         return value != null && StoredPop.partsIn(value, false).stream()
                 .noneMatch(part -> part.origin() == Origin.SORTED_SET);
+    }
+
+    /// Returns a hash for each of the first elements of a kept pop, which also covers its queue's name.
+    public static List<Long> hashesOf(Keyspace keyspace, PopId id, int elementsMax) {
+        var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
+        var hashes = new ArrayList<Long>();
+        if (value == null) return hashes;
+        for (var part : StoredPop.partsIn(value, true)) {
+            var queue = QueueRow.withSerial(keyspace, part.serial());
+            if (queue == null
+                    || !(queue.locationIn(keyspace) instanceof Location(int database, var key)))
+                continue;
+            long ofQueue = (checksumOf(key.array()) + database) << Integer.SIZE;
+            part.elements().stream().limit(elementsMax - hashes.size())
+                    .forEach(each -> hashes.add(ofQueue | checksumOf(each)));
+        }
+        return hashes;
+    }
+
+    private static long checksumOf(byte[] bytes) {
+        var checksum = new CRC32C();
+        checksum.update(bytes);
+        return checksum.getValue();
     }
 
     /// Returns what a pop could still put back, with the present names of its queues.
