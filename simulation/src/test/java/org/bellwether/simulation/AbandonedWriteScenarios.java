@@ -1,6 +1,6 @@
 package org.bellwether.simulation;
 
-import static org.bellwether.simulation.ConnectionScenarios.of;
+import static org.bellwether.simulation.ConnectionScenarios.scenario;
 import static org.bellwether.simulation.ConnectionScenarios.replicaOf;
 
 import java.util.List;
@@ -20,15 +20,21 @@ final class AbandonedWriteScenarios {
     private static final long STALL = World.SECOND / 3;
 
     static final List<Scenario> ALL = List.of(
-            of("abandoned writes of each kind", AbandonedWriteScenarios::abandonEachKind),
-            of("abandoned write in a failover", AbandonedWriteScenarios::abandonInFailover),
-            of("abandoned writes without a quorum", AbandonedWriteScenarios::abandonWithoutQuorum),
-            of("reset of a connection that waits for an abandoned write",
+            scenario("abandoned writes of each kind", AbandonedWriteScenarios::abandonEachKind),
+            scenario("abandoned write in a failover", AbandonedWriteScenarios::abandonInFailover),
+            scenario("abandoned writes without a quorum",
+                    AbandonedWriteScenarios::abandonWithoutQuorum),
+            scenario("reset of a connection that waits for an abandoned write",
                     AbandonedWriteScenarios::resetWhileHeld),
-            of("closed bulk load", AbandonedWriteScenarios::closeBulkLoad),
-            of("half-closed client that reads nothing",
+            scenario("closed bulk load of scripts without keys",
+                    AbandonedWriteScenarios::closeScriptLoad),
+            scenario("worker that leaves behind an abandoned push",
+                    AbandonedWriteScenarios::leaveBehindPush),
+            scenario("closed bulk load", AbandonedWriteScenarios::closeBulkLoad),
+            scenario("half-closed client that reads nothing",
                     AbandonedWriteScenarios::leaveRepliesUnread),
-            of("many clients that write one key and leave", AbandonedWriteScenarios::sendAndLeave));
+            scenario("many clients that write one key and leave",
+                    AbandonedWriteScenarios::sendAndLeave));
 
     private AbandonedWriteScenarios() {}
 
@@ -97,6 +103,31 @@ final class AbandonedWriteScenarios {
         cluster.call(replica, "APPEND key199 er");
         cluster.require(cluster.call(replica, "MGET key30 key199").equals("new older"),
                 "a bulk load was overtaken");
+    }
+
+    private static void closeScriptLoad(ScriptedCluster cluster) {
+        int replica = replicaOf(cluster);
+        var loader = cluster.connect(replica);
+        for (int i = 0; i < 200; i++)
+            loader.sendAll("WATCH other", "EVAL return(redis.call('INCR','runs')) 0");
+        loader.close();
+        cluster.pass(MOMENT);
+        cluster.require(Integer.parseInt(cluster.call(replica, "INCR runs")) < 100,
+                "a client has waited for a whole bulk load");
+    }
+
+    private static void leaveBehindPush(ScriptedCluster cluster) {
+        int replica = replicaOf(cluster);
+        stall(cluster);
+        var push = abandon(cluster, replica, "RPUSH queue a", "RPUSH queue b");
+        var worker = cluster.connect(replica);
+        worker.sendAll("BLPOP queue 0");
+        cluster.pass(4 * MOMENT);
+        worker.close();
+        cluster.await(push);
+        cluster.pass(STALL);
+        cluster.require(cluster.call(replica, "LLEN queue").equals("2"),
+                "a worker that had gone took a job");
     }
 
     private static void leaveRepliesUnread(ScriptedCluster cluster) {

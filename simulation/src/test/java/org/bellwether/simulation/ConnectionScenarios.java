@@ -18,19 +18,22 @@ import org.bellwether.transport.PeerMessage;
 /// Scenarios for the requests of one Redis connection.
 final class ConnectionScenarios {
 
-    static final Scenario POP_WITHOUT_QUORUM = of("pipelined blocking pop without a quorum",
+    static final Scenario POP_WITHOUT_QUORUM = scenario("pipelined blocking pop without a quorum",
             ConnectionScenarios::popWithoutQuorum);
-    static final Scenario GONE_WORKER = of("popping transaction of a worker that has gone",
+    static final Scenario GONE_WORKER = scenario("popping transaction of a worker that has gone",
             ConnectionScenarios::leaveBeforePop);
-    static final Scenario TRANSACTIONS_AT_A_STOP = of("transactions while the node stops",
+    static final Scenario TRANSACTIONS_AT_A_STOP = scenario("transactions while the node stops",
             ConnectionScenarios::stopAmidTransactions);
 
     static final List<Scenario> ALL = List.of(POP_WITHOUT_QUORUM, GONE_WORKER,
             TRANSACTIONS_AT_A_STOP,
-            of("write that fails with the rest of its pipeline unread",
+            scenario("write that fails with the rest of its pipeline unread",
                     ConnectionScenarios::failBeforeUnreadRest),
-            of("caching client that writes through a replica", ConnectionScenarios::writeCachedKey),
-            of("caching client on a replica that gets no entries",
+            scenario("caching client that writes through a replica",
+                    ConnectionScenarios::writeCachedKey),
+            scenario("subscription after a write through a replica",
+                    ConnectionScenarios::subscribeAfterWrite),
+            scenario("caching client on a replica that gets no entries",
                     ConnectionScenarios::writeWhileBehind));
 
     /// Longer than the timeout of a request.
@@ -38,7 +41,7 @@ final class ConnectionScenarios {
 
     private ConnectionScenarios() {}
 
-    static Scenario of(String name, Consumer<ScriptedCluster> script) {
+    static Scenario scenario(String name, Consumer<ScriptedCluster> script) {
         return Scenario.of(name, script).with(Scenario.Option.DEFAULT_SETTINGS);
     }
 
@@ -134,6 +137,23 @@ final class ConnectionScenarios {
         cluster.drop((_, to, message) -> to == replica
                 && message instanceof PeerMessage.Consensus(Message.Append _));
         requireInvalidation(cluster, client, "SET key 1", OUTAGE);
+    }
+
+    private static void subscribeAfterWrite(ScriptedCluster cluster) {
+        int replica = replicaOf(cluster);
+        cluster.call(replica, "CONFIG SET notify-keyspace-events KEA");
+        for (var write : List.of("SET key 1",
+                "EVAL return(redis.call('PUBLISH','news','old')) 0")) {
+            var client = cluster.connect(replica);
+            client.sendAll("HELLO 3");
+            client.onMessage(
+                    message -> cluster.require(message.toString().startsWith(">psubscribe"),
+                            "a subscriber got a message of its earlier write"));
+            cluster.await(client.send(write));
+            client.sendAll("PSUBSCRIBE *");
+            cluster.pass(World.SECOND / 2);
+            client.close();
+        }
     }
 
     private static WireClient cachingClient(ScriptedCluster cluster, int node) {

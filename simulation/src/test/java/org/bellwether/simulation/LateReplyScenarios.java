@@ -22,7 +22,7 @@ final class LateReplyScenarios {
 
     /// The script begins with one job in the queue.
     private static Scenario of(String name, Consumer<ScriptedCluster> script) {
-        return ConnectionScenarios.of(name, cluster -> {
+        return ConnectionScenarios.scenario(name, cluster -> {
             cluster.call(cluster.awaitLeader(), "CONFIG SET redeliver-prefixes jobs");
             ConnectionScenarios.replicaOf(cluster);
             script.accept(cluster);

@@ -46,7 +46,7 @@ public final class WireClient {
         this.output = new TcpStream(world, chance, WINDOW_BYTES);
         this.input = new TcpStream(world, chance,
                 port.isNarrow() ? NARROW_WINDOW_BYTES : WINDOW_BYTES);
-        this.peer = new SimulatedSocket(output, input);
+        this.peer = new SimulatedSocket(/* input= */ output, /* output= */ input);
         input.onArrival(this::read);
         host.accept(port, peer);
     }
@@ -103,7 +103,9 @@ public final class WireClient {
         if (isClosed || world.now() < readsFrom) return;
         while (input.hasUnread())
             unparsed.append(input.read());
-        while (!isClosed && WireReply.parse(unparsed, 0) instanceof WireReply reply) {
+        while (!isClosed) {
+            var reply = WireReply.parse(unparsed, 0);
+            if (reply == null) break;
             unparsed.delete(0, reply.bytes());
             parsedBytes += reply.bytes();
             receive(reply);

@@ -49,9 +49,11 @@ public final class AbandonedWrites {
             this.pending = pending;
         }
 
-        /// Whether the next request must wait. If so, the connection gets a turn when that may end.
+        /// Whether the next request must wait. If so, the connection gets a turn when that may end. A
+        /// blocking command waits in the store, where its timeout and the close of its client end it.
         boolean holds(ReceivedRequest next) {
-            if (isWaiting || backlogs.isEmpty() || next.joinsTransaction()) return isWaiting;
+            if (isWaiting || backlogs.isEmpty() || next.joinsTransaction() || next.mayBlock())
+                return isWaiting;
             var keys = WriteBacklog.keysOf(
                     next.isExec() ? next.session().multi().queued() : List.of(next),
                     LOOKUPS_MAX / backlogs.size());

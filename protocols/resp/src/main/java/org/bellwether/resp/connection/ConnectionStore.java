@@ -37,6 +37,7 @@ final class ConnectionStore implements RequestOrder.Host {
     private final ClientWrites writes;
     private final ClientQuota quota;
     private final ReadWindow window;
+    private final LocalEffects effects;
     private final RequestOrder order = new RequestOrder(this);
     /// Whether a request waited for a leader until its timeout. The requests behind it then fail at
     /// once, so that the timeouts do not add up.
@@ -62,6 +63,7 @@ final class ConnectionStore implements RequestOrder.Host {
         this.parts = parts;
         this.writes = parts.writes();
         this.quota = parts.quota();
+        this.effects = new LocalEffects(parts);
         this.window = new ReadWindow(server.bounds(), server.memory());
     }
 
@@ -80,6 +82,10 @@ final class ConnectionStore implements RequestOrder.Host {
 
     RequestOrder order() {
         return order;
+    }
+
+    LocalEffects effects() {
+        return effects;
     }
 
     ReadWindow window() {

@@ -46,6 +46,8 @@ final class FlowControl {
         ABANDONED_WRITE,
         /// The reply to that write decides whether the connection goes on.
         FAILED_WRITE,
+        /// See [LocalEffects].
+        UNAPPLIED_WRITE,
         /// The client must read first.
         UNREAD_REPLIES,
         /// Replies or large requests must release some first.
@@ -107,6 +109,7 @@ final class FlowControl {
         if (store.order().isHalted()) return Obstacle.FAILED_WRITE;
         if (!pending.isIdle() && parts.quota().isFull(parts.writes().expectedBytes()))
             return Obstacle.NO_MEMORY;
+        if (store.effects().hold(next)) return Obstacle.UNAPPLIED_WRITE;
         return abandoned.holds(next) ? Obstacle.ABANDONED_WRITE : null;
     }
 
@@ -114,8 +117,7 @@ final class FlowControl {
     /// without a quorum their timeouts would add up.
     boolean hasTimedOut(long nowNanos) {
         var next = pending.firstWaiting();
-        return next != null && pending.isIdle() && !next.mayBlock()
-                && abandoned.isWaiting()
+        return next != null && pending.isIdle() && abandoned.isWaiting()
                 && Math.min(nowNanos - next.arrivedNanos(), server.store().stalledNanos()) >= server
                         .bounds().timeout().toNanos();
     }
@@ -124,6 +126,7 @@ final class FlowControl {
     /// without a permit, or never run. It waits only for abandoned writes.
     boolean mayStartAtClose(ReceivedRequest next) {
         return (!pending.isIdle() || parts.life().isOrphaned()) && !store.isPaused()
+                && !store.order().isHalted()
                 && obstacleInPipeline(next) == null && !abandoned.holds(next);
     }
 

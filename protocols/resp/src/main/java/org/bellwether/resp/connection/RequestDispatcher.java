@@ -1,6 +1,7 @@
 package org.bellwether.resp.connection;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.redis.command.CommandFlag;
@@ -57,7 +58,8 @@ final class RequestDispatcher {
     }
 
     void startWaiting() {
-        while (pending.firstWaiting() instanceof ReceivedRequest next && flow.mayStart(next)) {
+        for (var next = pending.firstWaiting(); next != null
+                && flow.mayStart(next); next = pending.firstWaiting()) {
             next.setStarted(turn.nanos());
             start(pending.removeWaiting());
         }
@@ -75,7 +77,8 @@ final class RequestDispatcher {
 
     /// As in Redis, a client may send commands and leave.
     void startAtClose() {
-        while (pending.firstWaiting() instanceof ReceivedRequest next && flow.mayStartAtClose(next))
+        while (pending.hasWaiting()
+                && flow.mayStartAtClose(Objects.requireNonNull(pending.firstWaiting())))
             start(pending.removeWaiting());
     }
 

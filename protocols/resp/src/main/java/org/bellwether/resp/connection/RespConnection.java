@@ -236,8 +236,12 @@ final class RespConnection implements SessionConnection {
     }
 
     private void startLastRequests() {
-        dispatcher.startAtClose();
-        store.order().advance();
+        try {
+            dispatcher.startAtClose();
+            store.order().advance();
+        } catch (Throwable broken) {
+            fail(broken);
+        }
     }
 
     private void advanceOrphan() {

@@ -34,11 +34,16 @@ final class SocketEvents extends ChannelInboundHandlerAdapter {
         connection().onOpened();
     }
 
+    /// The relay of a socket loop would only close the socket after an error.
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        connection().onReceived(message instanceof ReceivedBytes parsed
-                ? parsed
-                : new ReceivedBytes((ByteBuf) message));
+        try {
+            connection().onReceived(message instanceof ReceivedBytes parsed
+                    ? parsed
+                    : new ReceivedBytes((ByteBuf) message));
+        } catch (Throwable broken) {
+            connection().fail(broken);
+        }
     }
 
     @Override
@@ -64,11 +69,6 @@ final class SocketEvents extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        boolean stays = false;
-        try {
-            stays = connection().onSocketLost();
-        } finally {
-            if (!stays) connection().onClosed();
-        }
+        if (!connection().onSocketLost()) connection().onClosed();
     }
 }

@@ -8,8 +8,6 @@ import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
@@ -55,7 +53,7 @@ final class StartedRequest implements RespRequest {
 
     /// ```
     /// PLANNING → ORDERED   it has a step, with a place behind those of earlier requests
-    /// these    → APPLYING  its write is committed, and its client must also get the local effects
+    /// these    → APPLYING  its write is committed, and its client must also get the LocalEffects
     /// all      → ANSWERED  the reply waits only for its turn
     /// ```
     private enum State {
@@ -298,25 +296,13 @@ final class StartedRequest implements RespRequest {
         if (outcome instanceof Outcome.Applied(var found, var _))
             parts.server().counters().countLookups(found);
         answer = new Answer.OfStore(outcome);
-        if (writes && session().observesChanges()
-                && outcome instanceof Outcome.Applied(var _, var at)
-                && !session().reads().isApplied(at))
-            answerWhenApplied();
-        else
+        if (writes && outcome instanceof Outcome.Applied(var _, var at)
+                && store.effects().holdReply(at)) {
+            moveTo(State.APPLYING);
+            store.effects().await(this::onAnswered);
+        } else {
             onAnswered();
-    }
-
-    /// A replica gets an outcome before it applies the write, and only then tells its clients of the
-    /// change. If it lags too far, the client must drop its whole cache instead.
-    private void answerWhenApplied() {
-        moveTo(State.APPLYING);
-        // This asks the leader for its commit index, which an idle one tells only with its next heartbeat.
-        parts.server().store().awaitCaughtUp(Consistency.LINEARIZABLE,
-                Limits.RESP_COPIES_PATIENCE, caughtUp -> {
-                    if (!(caughtUp instanceof Outcome.Applied))
-                        session().tracking().invalidateAll();
-                    onAnswered();
-                });
+        }
     }
 
     private void onAnswered() {
@@ -353,6 +339,7 @@ final class StartedRequest implements RespRequest {
         switch (result) {
             case Outcome.Applied(var value, var at) -> {
                 session().reads().onSeen(at, writes);
+                if (writes) store.effects().onWriteReplied();
                 // A replica answers before it applies the write, and publishes its events.
                 if (writes && parts.server().keyspaceEvents().areEnabled())
                     parts.server().node().messages().publishAfterLog();

@@ -19,12 +19,15 @@ final class WriteBacklog {
     private static final int ANY_KEY = 0;
     /// More than the requests in a socket's buffer have.
     private static final int KEYS_MAX = 256 * 1024;
+    /// Further such writes hold only their like, or a bulk load of them would stop all clients.
+    private static final int ANY_KEY_WRITES_MAX = 16;
     private static final long OFFSET_MAX = Integer.MAX_VALUE;
 
     /// Sorted. Each has the hash of a key in its upper half, and in its lower half the number of a
     /// request that writes it, as an offset from [#firstWrite].
     private long[] entries = new long[4];
     private int size;
+    private int anyKeyWrites;
     private long firstWrite;
     private long lastWrite;
     /// The requests before this number are answered or dropped.
@@ -82,6 +85,7 @@ final class WriteBacklog {
         for (int key : keysOf(commands, KEYS_MAX - size)) {
             if (size == 0) firstWrite = number;
             lastWrite = number;
+            if (key == ANY_KEY && ++anyKeyWrites > ANY_KEY_WRITES_MAX) return;
             if (size == entries.length) entries = Arrays.copyOf(entries, 2 * size);
             entries[size++] = entry(key, Math.min(number - firstWrite, OFFSET_MAX));
         }

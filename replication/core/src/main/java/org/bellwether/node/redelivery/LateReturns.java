@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
+import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -47,15 +48,22 @@ public final class LateReturns {
 
     /// Called before the confirmation of a pop is written, while its jobs are still kept.
     void onDelivered(PopDelivery pop) {
-        if (returned.isEmpty()) return;
+        if (returned.isEmpty() || pop.isAnnounced) return;
+        pop.isAnnounced = true;
         announce(new PeerMessage.LateJobs(
                 jobsOf(pop).stream().filter(job -> returnedBefore(pop, job)).toList(), true));
     }
 
+    /// Returns none if this node cannot read the pop. Its jobs may then return once more.
     private List<Long> jobsOf(PopDelivery pop) {
-        return parts.context().tablesAreTrusted()
-                ? parts.machine().keptHashes(pop.id, POP_JOBS_MAX)
-                : List.of();
+        try {
+            return parts.context().tablesAreTrusted()
+                    ? parts.machine().keptHashes(pop.id, POP_JOBS_MAX)
+                    : List.of();
+        } catch (StorageDamagedException _) {
+            // The write that ends the pop meets the same block, and starts the repair.
+            return List.of();
+        }
     }
 
     private boolean returnedBefore(PopDelivery pop, long job) {

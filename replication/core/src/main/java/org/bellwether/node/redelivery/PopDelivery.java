@@ -19,7 +19,7 @@ public final class PopDelivery implements TrackedPop {
     /// The confirmation of small members takes far longer than their size says.
     private static final int MEMBER_COST_FACTOR = 16;
     /// Clients have no shorter timeouts, and a routine handover takes far less.
-    static final long LATE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long LATE_NANOS = Duration.ofSeconds(1).toNanos();
 
     final PopId id;
     final Recipient recipient;
@@ -30,7 +30,12 @@ public final class PopDelivery implements TrackedPop {
     long sentNanos;
     private long tag = CeleryMessages.NO_TAG;
     private int bytes;
-    private long delayNanos;
+    private final long beganNanos;
+    /// A pause of this process, during which the request has waited in its socket.
+    private final long pauseNanos;
+    private boolean isLate;
+    /// Only [LateReturns] uses this field, because a confirmation can be repeated.
+    boolean isAnnounced;
     private long requestsBeforeReply;
     private boolean mayHaveMembers = true;
 
@@ -58,6 +63,8 @@ public final class PopDelivery implements TrackedPop {
     }
 
     PopDelivery(Redelivery owner, Recipient recipient, PopId id, PopTracker.Risk risk) {
+        this.beganNanos = owner.failures().nowNanos();
+        this.pauseNanos = owner.lastPauseNanos();
         this.risk = risk;
         this.owner = owner;
         this.recipient = recipient;
@@ -134,12 +141,13 @@ public final class PopDelivery implements TrackedPop {
 
     @Override
     public void onDelayed(long nanos) {
-        delayNanos += nanos;
+        boolean hasWaited = owner.failures().nowNanos() - beganNanos >= LATE_NANOS;
+        isLate = nanos >= LATE_NANOS || (pauseNanos >= LATE_NANOS && !hasWaited);
     }
 
     /// Whether the client may have timed out just before the reply arrived.
     boolean mayHaveBeenTooLate() {
-        return delayNanos >= LATE_NANOS && recipient.requests() == requestsBeforeReply;
+        return isLate && recipient.requests() == requestsBeforeReply;
     }
 
     @Override

@@ -180,13 +180,14 @@ public final class Redelivery implements PopTracker {
         }
         var id = new PopId(parts.settings().self(), ++lastNumber);
         known.add(id);
-        var pop = new PopDelivery(this, recipient, id, risk);
-        // During a pause of this process, the request has waited in its socket.
+        return new PopDelivery(this, recipient, id, risk);
+    }
+
+    /// Returns the gap between the ticks around this moment.
+    long lastPauseNanos() {
         var pauses = parts.context().pauses();
-        long pause = Math.max(pauses.intervalNanos(),
+        return Math.max(pauses.intervalNanos(),
                 pauses.sinceTickNanos(parts.platform().loop().nanoTime()));
-        if (pause >= PopDelivery.LATE_NANOS) pop.onDelayed(pause);
-        return pop;
     }
 
     boolean isHalfFull() {
