@@ -94,7 +94,7 @@ public final class ClientSocket {
     }
 
     /// With `io_uring`, Netty 4.2.21 misses a reset that follows unread bytes, until the next write.
-    void closeIfReset() {
+    public void closeIfReset() {
         if (!(channel instanceof IoUringSocketChannel socket)) return;
         onSocketLoop(() -> {
             if (socket.isOpen() && socket.tcpInfo().state() == TCP_CLOSE) {

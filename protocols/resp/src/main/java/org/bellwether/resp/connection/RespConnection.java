@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.frontend.connections.ClientQuota;
+import org.bellwether.frontend.connections.ClientSocket;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.GracefulClose;
 import org.bellwether.frontend.security.Login;
@@ -194,6 +195,7 @@ final class RespConnection implements SessionConnection {
         if (life.state() == Lifecycle.State.DISMISSED && pending.isEmpty() && input.isReading()
                 && input.silentNanos() > GracefulClose.QUIET.toNanos())
             endAfterThis();
+        if (reader.isUnderway() && pending.isEmpty()) ClientSocket.of(channel()).closeIfReset();
         abandoned.withdrawIfStuck();
         if (flow.hasTimedOut(nowNanos)) {
             abandoned.resume();
