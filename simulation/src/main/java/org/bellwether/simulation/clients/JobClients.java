@@ -47,6 +47,8 @@ public final class JobClients {
     private final SortedSet<String> unstarted = new TreeSet<>();
     /// For each started job, the reply that delivered it first.
     private final Map<String, String> started = new HashMap<>();
+    /// The jobs that may start once more, because their first reply was late.
+    private final Set<String> late = new HashSet<>();
     private final Set<String> repeatedReplies = new HashSet<>();
     private @Nullable SimulatedNode preferred;
     private @Nullable Predicate<SimulatedNode> scriptedFault;
@@ -223,8 +225,11 @@ public final class JobClients {
 
         private void send(JobTake take) {
             int number = ++sent;
+            long sentNanos = host.nanoTime();
             take.send(connection, reply -> {
                 answered = number;
+                if (host.nanoTime() - sentNanos >= World.SECOND)
+                    reply.texts().filter(job -> !started.containsKey(job)).forEach(late::add);
                 onReply(take, reply);
             });
             // A worker that is killed while it waits.
@@ -293,7 +298,7 @@ public final class JobClients {
         boolean isFirst = firstReply == null;
         world.counts()
                 .count(isFirst ? FaultCounts.Kind.JOBS_STARTED : FaultCounts.Kind.JOBS_REPEATED);
-        if (!isFirst && isHealthy)
+        if (!isFirst && isHealthy && !late.remove(job))
             world.violated(job.replace(".", "") + " has run twice in a healthy cluster");
     }
 }
