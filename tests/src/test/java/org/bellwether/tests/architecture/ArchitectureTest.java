@@ -341,7 +341,7 @@ class ArchitectureTest {
             respPart("resp.protocol").outside(NETTY),
             respPart("resp.statistics"),
             respPart("resp.config").uses("memory", "frontend.security"),
-            respPart("resp.session").uses("jobs")
+            respPart("resp.session").uses("fields", "jobs")
                     .uses("resp.config", "redis.dump", "archive.exporting")
                     .uses("frontend.connections", "frontend.security", "memory", "request",
                             "resp.nodes", "resp.permissions", "resp.protocol", "resp.pubsub",
