@@ -21,7 +21,8 @@ public interface Wait {
     /// Whether the call has found nothing and waits. Calls that begin later are served after it.
     boolean isBlocked();
 
-    /// Returns for how long the cluster has delayed a pop so far. A wait for an element does not count.
+    /// Returns for how long the cluster has delayed a pop so far. A wait for an element does not
+    /// count.
     default long delayNanos() {
         return 0;
     }

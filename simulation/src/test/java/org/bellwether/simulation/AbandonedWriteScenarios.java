@@ -12,7 +12,8 @@ import org.bellwether.simulation.clients.WireReply;
 import org.bellwether.simulation.cluster.PortSettings;
 import org.bellwether.simulation.world.World;
 
-/// A client gives up on its writes in a stall, and writes again on a new connection to the same node.
+/// A client gives up on its writes in a stall, and writes again on a new connection to the same
+/// node.
 final class AbandonedWriteScenarios {
 
     private static final String SCRIPT = "EVAL return(redis.call('SET',KEYS[1],ARGV[1])) 1 state ";
@@ -30,6 +31,8 @@ final class AbandonedWriteScenarios {
                     AbandonedWriteScenarios::closeScriptLoad),
             scenario("worker that leaves behind an abandoned push",
                     AbandonedWriteScenarios::leaveBehindPush),
+            scenario("blocking move behind an abandoned deletion",
+                    AbandonedWriteScenarios::moveBehindDeletion),
             scenario("closed bulk load", AbandonedWriteScenarios::closeBulkLoad),
             scenario("half-closed client that reads nothing",
                     AbandonedWriteScenarios::leaveRepliesUnread),
@@ -128,6 +131,16 @@ final class AbandonedWriteScenarios {
         cluster.pass(STALL);
         cluster.require(cluster.call(replica, "LLEN queue").equals("2"),
                 "a worker that had gone took a job");
+    }
+
+    private static void moveBehindDeletion(ScriptedCluster cluster) {
+        int replica = replicaOf(cluster);
+        stall(cluster);
+        var deletion = abandon(cluster, replica, "INCR requests", "DEL running");
+        cluster.call(replica, "BLMOVE jobs running LEFT LEFT 0");
+        cluster.await(deletion);
+        cluster.require(cluster.call(replica, "LLEN running").equals("1"),
+                "an abandoned write has erased an acknowledged move");
     }
 
     private static void leaveRepliesUnread(ScriptedCluster cluster) {

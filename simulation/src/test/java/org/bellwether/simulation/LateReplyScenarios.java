@@ -14,6 +14,7 @@ final class LateReplyScenarios {
     static final List<Scenario> ALL = List.of(
             of("late replies of each kind", LateReplyScenarios::popInEachWay),
             of("late reply without a leader", LateReplyScenarios::popWithoutLeader),
+            of("late reply after a pause of the process", LateReplyScenarios::popInPause),
             of("late replies for the same job", LateReplyScenarios::popRepeatedly),
             of("late reply that a request follows", LateReplyScenarios::sendAnotherRequest),
             of("long wait with a handover", LateReplyScenarios::waitForJob));
@@ -46,6 +47,16 @@ final class LateReplyScenarios {
         popAndLeave(cluster, replica, POP);
         cluster.pass(2 * World.SECOND);
         cluster.heal();
+        requireJobs(cluster, 1, "a late reply has lost its job");
+    }
+
+    private static void popInPause(ScriptedCluster cluster) {
+        int replica = cluster.after(cluster.awaitLeader());
+        var worker = cluster.connect(replica);
+        cluster.await(worker.send("PING"));
+        cluster.node(replica).stopFor(1_100 * World.MILLI);
+        cluster.await(worker.send("LPOP jobs"));
+        worker.close();
         requireJobs(cluster, 1, "a late reply has lost its job");
     }
 

@@ -180,8 +180,8 @@ public final class JobClients {
         });
     }
 
-    /// A worker for the time of one connection. One that takes its jobs with commands presents itself
-    /// as Celery, which needs a second connection to record them.
+    /// A worker for the time of one connection. One that takes its jobs with commands presents
+    /// itself as Celery, which needs a second connection to record them.
     private final class Worker {
         private final SimulatedNode host;
         private final WireClient connection;

@@ -210,8 +210,8 @@ final class PipeliningClient {
         return host.starts() == process && !host.isClosed();
     }
 
-    /// A refusal for lack of space halts nothing, and has no receipt. If its reply is lost, it looks
-    /// like a failure of the cluster.
+    /// A refusal for lack of space halts nothing, and has no receipt. If its reply is lost, it
+    /// looks like a failure of the cluster.
     private boolean failuresHalt() {
         return !isBelowVersion8 && world.counts().get(FaultCounts.Kind.FULL_DISKS) == 0;
     }
@@ -224,8 +224,8 @@ final class PipeliningClient {
         world.after(2 * TcpStream.DELAY_MAX, this::reconnect);
     }
 
-    /// The abandoned writes must not run after those of the new connection. Only a write that has timed
-    /// out on its node may do that.
+    /// The abandoned writes must not run after those of the new connection. Only a write that has
+    /// timed out on its node may do that.
     private void reconnect() {
         if (hasSentAll || hasSeenFailure || !hasSameProcess()
                 || !port.timeout().equals(LONG_TIMEOUT)) {

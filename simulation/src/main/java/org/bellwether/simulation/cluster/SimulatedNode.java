@@ -407,7 +407,8 @@ public final class SimulatedNode {
         })));
     }
 
-    /// Hands leadership over and answers the clients before it stops, in the order of `Server.close`.
+    /// Hands leadership over and answers the clients before it stops, in the order of
+    /// `Server.close`.
     public void drainAndStop() {
         var stopping = running;
         if (stopping == null) return;

@@ -26,8 +26,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.bellwether.simulation.sockets.TcpStream.End;
 
-/// The node's end of a client's connection. Only the system calls are simulated, so Netty's own code
-/// buffers the writes, applies back-pressure, and orders the events.
+/// The node's end of a client's connection. Only the system calls are simulated, so Netty's own
+/// code buffers the writes, applies back-pressure, and orders the events.
 public final class SimulatedSocket extends AbstractChannel implements DuplexChannel {
 
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);

@@ -694,7 +694,8 @@ class ArchitectureTest {
         slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(OURS);
     }
 
-    /// A reader must hold all classes of a cycle in mind at once. Nested classes count with their file.
+    /// A reader must hold all classes of a cycle in mind at once. Nested classes count with their
+    /// file.
     @ParameterizedTest
     @ValueSource(strings = {"resp.connection", "resp.session"})
     void noCycleHasMoreThanTenClasses(String name) {

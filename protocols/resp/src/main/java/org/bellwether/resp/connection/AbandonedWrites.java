@@ -3,22 +3,26 @@ package org.bellwether.resp.connection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the writes of a client that has left ahead of later writes to the same keys, on all Redis
 /// ports of one node (ADR 4).
 ///
-/// A client that times out closes its connection, and writes again on a new one. Its old writes must
-/// still run, because TCP cannot tell a close from a half-close. But they may wait in their connection,
-/// or lose their place on the leader. So when its input ends, a connection leaves a [WriteBacklog] here,
-/// and a write that arrives after that starts only once those to its keys have their outcomes.
+/// A client that times out closes its connection, and writes again on a new one. Its old writes
+/// must still run, because TCP cannot tell a close from a half-close. But they may wait in their
+/// connection, or lose their place on the leader. So when its input ends, a connection leaves a
+/// [WriteBacklog] here, and a write that arrives after that starts only once those to its keys have
+/// their outcomes.
 ///
-/// A write waits only for connections that ended before it arrived, so there is no deadlock. Clients
-/// that time out together do not wait for each other, and writes to other keys wait for nothing.
+/// A write waits only for connections that ended before it arrived, so there is no deadlock.
+/// Clients that time out together do not wait for each other.
 public final class AbandonedWrites {
 
     /// A write that would need more lookups waits for all writes of each backlog.
     private static final int LOOKUPS_MAX = 100_000;
+    /// The blocking commands that store something, which an abandoned write could replace.
+    private static final Set<String> BLOCKING_MOVES = Set.of("blmove", "brpoplpush");
 
     /// Each with the number of the last request that arrived before it.
     private final SequencedMap<WriteBacklog, Long> backlogs = new LinkedHashMap<>();
@@ -49,11 +53,11 @@ public final class AbandonedWrites {
             this.pending = pending;
         }
 
-        /// Whether the next request must wait. If so, the connection gets a turn when that may end. A
-        /// blocking command waits in the store, where its timeout and the close of its client end it.
+        /// Whether the next request must wait. If so, the connection gets a turn when that may end.
+        /// A blocking pop waits in the store, where its timeout and the close of its client end it.
         boolean holds(ReceivedRequest next) {
-            if (isWaiting || backlogs.isEmpty() || next.joinsTransaction() || next.mayBlock())
-                return isWaiting;
+            if (next.mayBlock() && !BLOCKING_MOVES.contains(next.name())) return false;
+            if (isWaiting || backlogs.isEmpty() || next.joinsTransaction()) return isWaiting;
             var keys = WriteBacklog.keysOf(
                     next.isExec() ? next.session().multi().queued() : List.of(next),
                     LOOKUPS_MAX / backlogs.size());
@@ -104,8 +108,8 @@ public final class AbandonedWrites {
             if (next == null || isPlaced || !own.advanceTo(next.number())) withdraw();
         }
 
-        /// Called every second. A client that leaves its replies unread must not block keys, and a held write
-        /// may have the memory that this connection waits for.
+        /// Called every second. A client that leaves its replies unread must not block keys, and a
+        /// held write may have the memory that this connection waits for.
         void withdrawIfStuck() {
             var parts = store.parts();
             boolean isStuck = own != null && parts.life().hasSocket()

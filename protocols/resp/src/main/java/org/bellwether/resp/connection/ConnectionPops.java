@@ -254,8 +254,8 @@ final class ConnectionPops {
         if (pop != null) pop.delivery.abandon();
     }
 
-    /// Whether the quorum ends too soon to confirm what this request takes. Only its reply shows that
-    /// a new connection's script is a pop.
+    /// Whether the quorum ends too soon to confirm what this request takes. Only its reply shows
+    /// that a new connection's script is a pop.
     boolean isTooLate(ParsedRequest request) {
         var redelivery = server.node().redelivery();
         return request.hasEffectsInReply() && redelivery != null && redelivery.isQuorumEnding();

@@ -232,9 +232,9 @@ final class ConnectionStore implements RequestOrder.Host {
             reads.start(() -> read(read, consistency, timeout, caller));
     }
 
-    /// Reads for a request that [reads alone][ReceivedRequest#readsAlone]. A linearizable read proves
-    /// that this node has every write that was acknowledged before it. So the further pages of a
-    /// scan, and the requests that were waiting behind it, need not ask the leader again.
+    /// Reads for a request that [reads alone][ReceivedRequest#readsAlone]. A linearizable read
+    /// proves that this node has every write that was acknowledged before it. So the further pages
+    /// of a scan, and the requests that were waiting behind it, need not ask the leader again.
     void readAlone(StartedRequest request, Read read, Consumer<? super Outcome> done) {
         var reads = parts.session().reads();
         if (reads.areLinearizable() && request.parsed().number() <= confirmedRequests) {
@@ -264,8 +264,8 @@ final class ConnectionStore implements RequestOrder.Host {
 
     // A client that leaves.
 
-    /// Whether the store has this write, and runs it before all that it gets later. The leader moves a
-    /// pipeline behind others only after it has run one of its writes.
+    /// Whether the store has this write, and runs it before all that it gets later. The leader
+    /// moves a pipeline behind others only after it has run one of its writes.
     boolean keepsItsPlace(StartedRequest request) {
         return hasOnePlainWrite && !writes.isHeld() && request.step() instanceof WriteStep step
                 && step.runsByItself();

@@ -134,8 +134,8 @@ final class ConnectionWait {
         return true;
     }
 
-    /// Called when the client has left, or must continue with another node. A command that has taken
-    /// nothing then closes the connection without a reply.
+    /// Called when the client has left, or must continue with another node. A command that has
+    /// taken nothing then closes the connection without a reply.
     void end() {
         wait.end();
     }

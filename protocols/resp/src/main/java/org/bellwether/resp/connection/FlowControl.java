@@ -113,17 +113,17 @@ final class FlowControl {
         return abandoned.holds(next) ? Obstacle.ABANDONED_WRITE : null;
     }
 
-    /// Whether the next request has timed out behind abandoned writes. Those can wait for each other, so
-    /// without a quorum their timeouts would add up.
+    /// Whether the next request has timed out behind abandoned writes. Those can wait for each
+    /// other, so without a quorum their timeouts would add up.
     boolean hasTimedOut(long nowNanos) {
         var next = pending.firstWaiting();
-        return next != null && pending.isIdle() && abandoned.isWaiting()
+        return next != null && pending.isIdle() && !next.mayBlock() && abandoned.isWaiting()
                 && Math.min(nowNanos - next.arrivedNanos(), server.store().stalledNanos()) >= server
                         .bounds().timeout().toNanos();
     }
 
-    /// A connection without a socket gets no further turn, so its requests join the running ones
-    /// without a permit, or never run. It waits only for abandoned writes.
+    /// A connection without a socket waits only for abandoned writes. Otherwise its requests join
+    /// the running ones without a permit, or never run.
     boolean mayStartAtClose(ReceivedRequest next) {
         return (!pending.isIdle() || parts.life().isOrphaned()) && !store.isPaused()
                 && !store.order().isHalted()
@@ -139,7 +139,8 @@ final class FlowControl {
     }
 
     /// Whether the next request is a blocking command that is tried together with its neighbours. A
-    /// session that is not plain would notice a second start, and only a wait outlasts a missing leader.
+    /// session that is not plain would notice a second start, and only a wait outlasts a missing
+    /// leader.
     boolean mayTry(ReceivedRequest next) {
         if (!next.blocks() || !next.canRestart() || blocking.isFinal()
                 || next.attempt() == ReceivedRequest.Attempt.MUST_WAIT)
@@ -210,8 +211,8 @@ final class FlowControl {
         if (reader.hasUnparsed()) return Obstacle.EARLIER_REQUESTS;
         if (reader.hasUsedUpTurn()) return Obstacle.LONG_TURN;
         boolean isAuthenticated = parts.session().auth().isAuthenticated();
-        // Many clients read no reply until they have sent their whole pipeline. And only a connection
-        // that reads notices that a blocked client is gone.
+        // Many clients read no reply until they have sent their whole pipeline. And only a
+        // connection that reads notices that a blocked client is gone.
         if (isAuthenticated && (unreadReplies.letReadOn() || blocking.isBlocked())) return null;
         if (!reserveForLargeInput()) return Obstacle.NO_MEMORY;
         if (!parts.output().channel().isWritable()) return Obstacle.UNREAD_REPLIES;
@@ -236,8 +237,9 @@ final class FlowControl {
         return pending.size() == 1 && !reader.isUnderway();
     }
 
-    /// Asks for the memory of a large request or transaction that is arriving, and returns false if that
-    /// must wait. Earlier requests may need such memory themselves, so they are answered first.
+    /// Asks for the memory of a large request or transaction that is arriving, and returns false if
+    /// that must wait. Earlier requests may need such memory themselves, so they are answered
+    /// first.
     private boolean reserveForLargeInput() {
         var multi = parts.session().multi();
         if (multi.mayGrowLarge() && (reader.isReceivingLargeRequest() || multi.isLarge()))
@@ -248,7 +250,8 @@ final class FlowControl {
 
     // Sending.
 
-    /// Whether the written replies may leave. Those to a subscription wait until other nodes know it.
+    /// Whether the written replies may leave. Those to a subscription wait until other nodes know
+    /// it.
     boolean maySend() {
         boolean isFlushing = parts.life().state() == Lifecycle.State.FLUSHING;
         awaitsSubscriptions = !isFlushing && parts.session().subscriptions().awaitsConfirmation();

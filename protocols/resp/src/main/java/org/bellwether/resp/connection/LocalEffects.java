@@ -8,12 +8,14 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
 import org.bellwether.resp.session.Action;
+import org.bellwether.resp.session.ParsedRequest;
 
-/// Keeps one connection from noticing that a replica gets the outcome of a write before it applies it.
-/// Only then does the node invalidate cached keys, publish the write's messages, and count its keys.
+/// Keeps one connection from noticing that a replica gets the outcome of a write before it applies
+/// it. Only then does the node invalidate cached keys, publish the write's messages, and count its
+/// keys.
 ///
-/// So the reply waits if the client listens for such effects. Otherwise a command that would see them
-/// waits, if it follows the write closely. Reads of keys have their own consistency.
+/// So the reply waits if the client listens for such effects. Otherwise a command that would see
+/// them waits, if it follows the write closely. Reads of keys have their own consistency.
 final class LocalEffects {
 
     private static final Set<String> OBSERVING_COMMANDS = Set.of("subscribe", "psubscribe",
@@ -42,8 +44,7 @@ final class LocalEffects {
 
     /// Whether the next request must wait. If so, the connection gets a turn when that ends.
     boolean hold(ReceivedRequest next) {
-        if (next.arrivedNanos() < recentUntilNanos && Action.plannerOf(next.action()) == null
-                && OBSERVING_COMMANDS.contains(next.name())) {
+        if (next.arrivedNanos() < recentUntilNanos && observes(next)) {
             recentUntilNanos = Long.MIN_VALUE;
             isCatchingUp = !store.node().leads();
             if (isCatchingUp) await(() -> {
@@ -54,8 +55,15 @@ final class LocalEffects {
         return isCatchingUp;
     }
 
-    /// Asks the leader for its commit index, which an idle one tells only with its next heartbeat. If
-    /// this node lags too far, the client must drop its whole cache instead.
+    private static boolean observes(ParsedRequest request) {
+        if (request.isExec())
+            return request.session().multi().queued().stream().anyMatch(LocalEffects::observes);
+        return Action.plannerOf(request.action()) == null
+                && OBSERVING_COMMANDS.contains(request.name());
+    }
+
+    /// Asks the leader for its commit index, which an idle one tells only with its next heartbeat.
+    /// If this node lags too far, the client must drop its whole cache instead.
     void await(Runnable done) {
         store.awaitCaughtUp(Consistency.LINEARIZABLE, Limits.RESP_COPIES_PATIENCE, outcome -> {
             if (!(outcome instanceof Outcome.Applied)) parts.session().tracking().invalidateAll();

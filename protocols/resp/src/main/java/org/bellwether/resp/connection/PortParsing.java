@@ -27,8 +27,8 @@ final class PortParsing {
         this.limits = RequestLimits.of(server.store().limits());
     }
 
-    /// Copies received bytes into the buffer that all connections share. The caller parses them before it returns to the
-    /// event loop.
+    /// Copies received bytes into the buffer that all connections share. The caller parses them
+    /// before it returns to the event loop.
     ByteBuffer incoming(ByteBuf bytes) {
         incoming.clear().limit(Math.min(incoming.capacity(), bytes.readableBytes()));
         bytes.readBytes(incoming);

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.frontend.connections.ClientMemory;
 
-/// Runs the connections of one port at the end of each turn of the event loop, after all sockets are
-/// read. So each connection sends its replies with one write.
+/// Runs the connections of one port at the end of each turn of the event loop, after all sockets
+/// are read. So each connection sends its replies with one write.
 final class PortTurns {
 
     private static final int ANSWERED_TOGETHER_MAX = 8;
@@ -59,8 +59,8 @@ final class PortTurns {
         }
     }
 
-    /// Called when all received bytes of a connection are parsed. If many connections are read in one
-    /// turn, this answers some of them early, while their data is still in the CPU's caches.
+    /// Called when all received bytes of a connection are parsed. If many connections are read in
+    /// one turn, this answers some of them early, while their data is still in the CPU's caches.
     void onRead() {
         if (requested.size() >= ANSWERED_TOGETHER_MAX) run();
     }

@@ -9,8 +9,8 @@ import org.bellwether.resp.session.ServedCommand;
 import org.bellwether.resp.session.Session;
 import org.jspecify.annotations.Nullable;
 
-/// A request from its arrival until its reply, with its times and with what it holds. While it runs,
-/// a [StartedRequest] has its result.
+/// A request from its arrival until its reply, with its times and with what it holds. While it
+/// runs, a [StartedRequest] has its result.
 final class ReceivedRequest extends ParsedRequest {
 
     private Attempt attempt = Attempt.FIRST;
@@ -104,7 +104,7 @@ final class ReceivedRequest extends ParsedRequest {
         return argumentBytes() + transactionBytes;
     }
 
-    /// Later requests of its connection have higher numbers.
+    /// Later requests of any connection to this node have higher numbers.
     long number() {
         return number;
     }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///   arguments until `EXEC` does. A large transaction has one reservation, which passes to its
 ///   `EXEC` too. If none starts, [#releaseTransaction] releases it.
 ///
-/// The amounts of a single request are fields of [ReceivedRequest], which saves an object per request.
+/// The amounts of a single request are fields of [ReceivedRequest], which saves an object per
+/// request.
 final class RequestMemory {
 
     /// A larger reply to a write takes a reservation, so later writes may wait until it is read.

@@ -63,7 +63,8 @@ final class RequestReader {
         parser.setLimits(parsing.requestLimits(isAuthenticated));
     }
 
-    /// Whether a client that has not logged in waits for a reply, which can be that to its password.
+    /// Whether a client that has not logged in waits for a reply, which can be that to its
+    /// password.
     boolean checksPassword() {
         return !parts.session().auth().isAuthenticated() && !pending.isEmpty();
     }

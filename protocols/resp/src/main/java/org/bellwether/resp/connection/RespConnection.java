@@ -309,8 +309,9 @@ final class RespConnection implements SessionConnection {
         return true;
     }
 
-    /// A client that receives messages is disconnected if its permissions have changed, because it would
-    /// wait for messages that do not come any more. So is one without TLS, once the cluster requires it.
+    /// A client that receives messages is disconnected if its permissions have changed, because it
+    /// would wait for messages that do not come any more. So is one without TLS, once the cluster
+    /// requires it.
     void onSecurityChanged() {
         var session = session();
         var before = session.access();

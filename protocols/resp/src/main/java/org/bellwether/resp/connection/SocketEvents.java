@@ -69,6 +69,11 @@ final class SocketEvents extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (!connection().onSocketLost()) connection().onClosed();
+        boolean stays = false;
+        try {
+            stays = connection().onSocketLost();
+        } finally {
+            if (!stays) connection().onClosed();
+        }
     }
 }

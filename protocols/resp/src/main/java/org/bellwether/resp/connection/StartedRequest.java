@@ -254,10 +254,12 @@ final class StartedRequest implements RespRequest {
 
     @Override
     public void refuse(CommandError error) {
-        var limit = error.limit();
-        if (limit != null && (received.mayWrite() || received.hasEffectsInReply()))
-            parts.server().clientPort().refusedWrites().add(limit.toString());
-        answer(out -> out.error(error.reply()));
+        answer(out -> {
+            var limit = error.limit();
+            if (limit != null && (received.mayWrite() || received.hasEffectsInReply()))
+                parts.server().clientPort().refusedWrites().add(limit.toString());
+            out.error(error.reply());
+        });
     }
 
     @Override
@@ -309,7 +311,8 @@ final class StartedRequest implements RespRequest {
         moveTo(State.ANSWERED);
         parts.share().returnPermit(received, outcome());
         if (received.blocks()) {
-            // The wait counts neither as idle time nor as latency, and has held back no invalidation.
+            // The wait counts neither as idle time nor as latency, and has held back no
+            // invalidation.
             parts.input().restartSilence();
             received.onArrived(received.number(), parts.input().lastReadNanos());
             if (received.isRead()) session().tracking().onReadStarted();

@@ -11,8 +11,8 @@ import org.bellwether.resp.session.ParsedRequest;
 import org.bellwether.resp.session.QueuedTransaction;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that a connection had yet to write when its client left; see [AbandonedWrites]. It keeps
-/// only hashes, and ignores databases, so at worst a write waits in vain.
+/// The keys that a connection had yet to write when its client left; see [AbandonedWrites]. It
+/// keeps only hashes, and ignores databases, so at worst a write waits in vain.
 final class WriteBacklog {
 
     /// Stands for the keys of a write that names none, as `FLUSHALL` does, or too many.
@@ -39,8 +39,8 @@ final class WriteBacklog {
 
     private WriteBacklog() {}
 
-    /// Collects the writes up to the first command that may block, because that could wait for one of the
-    /// writes that are held.
+    /// Collects the writes up to the first command that may block, because that could wait for one
+    /// of the writes that are held.
     ///
     /// @return null if there are none
     static @Nullable WriteBacklog of(Iterable<StartedRequest> started,

@@ -16,8 +16,8 @@
 /// ## Why replies keep their order
 ///
 /// Requests start in the order of their arrival, and only the first started one can write its
-/// reply. One that needs no store runs at once, and keeps its bytes until then. Once a reply is left
-/// out, all later ones are too, and the connection closes.
+/// reply. One that needs no store runs at once, and keeps its bytes until then. Once a reply is
+/// left out, all later ones are too, and the connection closes.
 ///
 /// ## Why a pipeline has no hole
 ///
@@ -31,16 +31,16 @@
 ///
 /// ## Why each pop is delivered or returned
 ///
-/// [ConnectionPops] holds a pop from its start. It reports the pop as sent when the socket has taken
-/// the reply, and abandons it on every other path. The package `node.redelivery` does the rest.
-/// Without redelivery, a pop that has not run is dropped when its client leaves
+/// [ConnectionPops] holds a pop from its start. It reports the pop as sent when the socket has
+/// taken the reply, and abandons it on every other path. The package `node.redelivery` does the
+/// rest. Without redelivery, a pop that has not run is dropped when its client leaves
 /// ([ConnectionStore#drops]).
 ///
 /// ## What releases permits and memory
 ///
 /// A permit returns with the request's outcome, or when the connection closes ([AdmissionShare]).
-/// Memory is released when the request leaves [PendingRequests]; see [RequestMemory]. The simulation
-/// [recounts][RespPort#checkInvariants] both at each tick.
+/// Memory is released when the request leaves [PendingRequests]; see [RequestMemory]. The
+/// simulation [recounts][RespPort#checkInvariants] both at each tick.
 @NullMarked
 package org.bellwether.resp.connection;
 

@@ -308,8 +308,8 @@ public final class Tracking {
             send(batches.removeFirst());
     }
 
-    /// Called after the reply to a write, whose invalidations must not wait for later reads. The batches
-    /// are sent again behind those reads.
+    /// Called after the reply to a write, whose invalidations must not wait for later reads. The
+    /// batches are sent again behind those reads.
     public void sendInvalidationsAhead() {
         for (var batch : batches.isEmpty() ? List.<Batch>of() : List.copyOf(batches)) {
             if (!batch.isSentAhead) send(batch);

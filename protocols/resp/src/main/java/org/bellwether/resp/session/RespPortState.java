@@ -201,7 +201,8 @@ public final class RespPortState {
         this.port = port;
     }
 
-    /// The last leader that this node saw, even if it has lost leadership since; null if there was none.
+    /// The last leader that this node saw, even if it has lost leadership since; null if there was
+    /// none.
     @Nullable
     public NodeId lastLeader() {
         return lastLeader;
@@ -224,7 +225,8 @@ public final class RespPortState {
         return names;
     }
 
-    /// The known names, and those by which clients have asked for the leader as a Sentinel's master.
+    /// The known names, and those by which clients have asked for the leader as a Sentinel's
+    /// master.
     public Set<String> masterNames() {
         return masterNames;
     }

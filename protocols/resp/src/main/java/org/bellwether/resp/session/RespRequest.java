@@ -15,8 +15,8 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.config.RespBounds;
 
 /// A request as its command sees it. The command answers it once, now or later: with a reply of its
-/// own, with an [Outcome] in the [format that it has set][#setFormat], or by a write. The connection
-/// writes the reply in its turn. All methods are called on the node's loop.
+/// own, with an [Outcome] in the [format that it has set][#setFormat], or by a write. The
+/// connection writes the reply in its turn. All methods are called on the node's loop.
 public interface RespRequest extends Consumer<Outcome> {
 
     /// See [RespBounds#TIMEOUT].

@@ -37,7 +37,8 @@ public interface SessionConnection extends PushConnection, ClientConnection {
     /// @return whether there is such a command
     boolean unblock(@Nullable String error);
 
-    /// Closes the connection after the reply to the running command, and drops the requests behind it.
+    /// Closes the connection after the reply to the running command, and drops the requests behind
+    /// it.
     void endAfterThis();
 
     /// Closes the connection at once. Requests that the store has continue without replies.

@@ -9,11 +9,13 @@ import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the jobs that have returned because their reply was late, so that each does so only once.
-/// Otherwise a slow cluster would repeat the jobs of a worker that connects for each pop for ever.
+/// Remembers the jobs that have returned because their reply was late, so that each does so only
+/// once. Otherwise a slow cluster would repeat the jobs of a worker that connects for each pop for
+/// ever.
 ///
 /// The next pop may go through any node, so all of them are told. They know a job by a hash of its
-/// queue and its bytes, and count equal jobs. A node that restarts forgets them, which loses no job.
+/// queue and its bytes, and count equal jobs. A node that restarts forgets them, which loses no
+/// job.
 public final class LateReturns {
 
     private static final int POP_JOBS_MAX = 1_024;

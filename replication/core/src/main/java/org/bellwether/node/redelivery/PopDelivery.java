@@ -63,7 +63,7 @@ public final class PopDelivery implements TrackedPop {
     }
 
     PopDelivery(Redelivery owner, Recipient recipient, PopId id, PopTracker.Risk risk) {
-        this.beganNanos = owner.failures().nowNanos();
+        this.beganNanos = owner.loopNanos();
         this.pauseNanos = owner.lastPauseNanos();
         this.risk = risk;
         this.owner = owner;
@@ -141,7 +141,7 @@ public final class PopDelivery implements TrackedPop {
 
     @Override
     public void onDelayed(long nanos) {
-        boolean hasWaited = owner.failures().nowNanos() - beganNanos >= LATE_NANOS;
+        boolean hasWaited = owner.loopNanos() - beganNanos >= LATE_NANOS;
         isLate = nanos >= LATE_NANOS || (pauseNanos >= LATE_NANOS && !hasWaited);
     }
 

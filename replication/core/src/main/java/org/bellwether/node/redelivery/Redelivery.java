@@ -183,11 +183,16 @@ public final class Redelivery implements PopTracker {
         return new PopDelivery(this, recipient, id, risk);
     }
 
+    /// Unlike [FailureWatch#nowNanos], this advances between ticks.
+    long loopNanos() {
+        return parts.platform().loop().nanoTime();
+    }
+
     /// Returns the gap between the ticks around this moment.
     long lastPauseNanos() {
         var pauses = parts.context().pauses();
         return Math.max(pauses.intervalNanos(),
-                pauses.sinceTickNanos(parts.platform().loop().nanoTime()));
+                pauses.sinceTickNanos(loopNanos()));
     }
 
     boolean isHalfFull() {

@@ -62,7 +62,8 @@ public final class KeptPops {
                 .noneMatch(part -> part.origin() == Origin.SORTED_SET);
     }
 
-    /// Returns a hash for each of the first elements of a kept pop, which also covers its queue's name.
+    /// Returns a hash for each of the first elements of a kept pop, which also covers its queue's
+    /// name.
     public static List<Long> hashesOf(Keyspace keyspace, PopId id, int elementsMax) {
         var value = new HiddenTree(keyspace, RowKeys.KEPT_POPS).tree.get(id.encode());
         var hashes = new ArrayList<Long>();
