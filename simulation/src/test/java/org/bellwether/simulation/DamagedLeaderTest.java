@@ -44,7 +44,8 @@ class DamagedLeaderTest {
                 long term = cluster.raft(healthy).term();
                 cluster.handOver(healthy, damaged);
                 cluster.expect("the healthy voter leads again",
-                        cluster.holdsWithin(seconds * SECOND, cluster.node(healthy)::leads));
+                        cluster.holdsWithin(seconds * SECOND,
+                                () -> cluster.leaderBut(-1) == healthy));
                 cluster.expect("no other node has led", cluster.raft(healthy).term() == term + 2);
                 cluster.write(healthy, new Command.Put(KEY, KEY));
                 cluster.await("the damaged node follows", () -> !cluster.node(damaged).leads());
