@@ -58,7 +58,7 @@ class TableRepairTest {
     private static final int VALUE_BYTES = 100_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final MaintenanceConfig SHORT_LOG = MaintenanceConfig.DEFAULT
-            .withKeep(0, Duration.ZERO).withFlushBytes(1 << 20);
+            .withKeep(0, Duration.ZERO).withFlushBytes(2 << 20);
 
     @TempDir
     Path dir;
@@ -266,16 +266,29 @@ class TableRepairTest {
                     usual.placement()));
         }
         running.addAll(servers.startCluster(nodes, number -> configs.get(number - 1)));
-        var client = running.getFirst().client(Runnable::run);
-        for (int key = 0; key < KEYS; key++) {
-            var put = new Command.Put(Bytes.utf8("key " + key), valueOf(key));
-            Await.until("a write",
-                    () -> client.write(put, TIMEOUT).join() instanceof Outcome.Applied);
-        }
+        if (kind == StorageKind.ROCKSDB) flushSmallFirstFile();
+        IntStream.range(0, KEYS).forEach(this::write);
         Await.until("compacted logs", () -> configs.stream()
                 .allMatch(config -> Files.exists(config.dir().resolve("log/base"))));
         for (int node = 0; node < nodes; node++)
             awaitAllKeys(node);
+    }
+
+    /// RocksDB rewrites its first file once, possibly after a restart, and a compaction that meets a
+    /// bad block halts the node. So that file must not be among the large ones that tests damage.
+    private void flushSmallFirstFile() {
+        for (long bytes = 0; bytes <= SHORT_LOG.flushBytes(); bytes += VALUE_BYTES)
+            write(0);
+        Await.until("the first files",
+                () -> IntStream.range(0, running.size()).allMatch(node -> Arrays
+                        .stream(Objects.requireNonNull(states(node).getFirst().toFile().list()))
+                        .anyMatch(name -> name.endsWith(".sst"))));
+    }
+
+    private void write(int key) {
+        var client = running.getFirst().client(Runnable::run);
+        var put = new Command.Put(Bytes.utf8("key " + key), valueOf(key));
+        Await.until("a write", () -> client.write(put, TIMEOUT).join() instanceof Outcome.Applied);
     }
 
     private static Bytes valueOf(int key) {
