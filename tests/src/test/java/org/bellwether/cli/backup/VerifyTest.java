@@ -147,7 +147,13 @@ class VerifyTest {
         try (var nodes = new LocalServers(dir)) {
             var node = nodes.http(1).toString();
             try (var _ = LocalServers.startSingle(nodes.config(1))) {
-                Typed.run(Exit.OK, "put", "key", "r".repeat(50_000), "--node", node);
+                // The first file stays intact, because RocksDB may compact it at any start.
+                Typed.run(Exit.OK, "put", "first", "x", "--node", node);
+            }
+            try (var _ = LocalServers.startSingle(nodes.config(1))) {
+                // Large neighbours give the key a block of its own, which no start reads.
+                for (var key : List.of("q", "r", "t"))
+                    Typed.run(Exit.OK, "put", key, key.repeat(50_000), "--node", node);
             }
             try (var files = Files.walk(dir)) {
                 var table = files.filter(file -> file.toString().endsWith(".sst"))
