@@ -29,7 +29,7 @@ public final class TcpStream {
     private End sentEnd = End.NONE;
     private End arrivedEnd = End.NONE;
 
-    /// What follows the last byte. A reset can also follow a `FIN`.
+    /// The end of a stream. A reset can also follow a `FIN`.
     public enum End {
         NONE, FIN, RESET
     }

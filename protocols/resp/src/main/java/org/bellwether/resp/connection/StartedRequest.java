@@ -69,7 +69,7 @@ final class StartedRequest implements RespRequest {
         }
     }
 
-    /// What the reply is made from.
+    /// The source of the reply.
     private sealed interface Answer {
         record OfStore(Outcome outcome) implements Answer {}
 

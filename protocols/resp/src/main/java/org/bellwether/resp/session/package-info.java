@@ -1,4 +1,4 @@
-/// What a command sees: its [RespRequest], its client's [Session], and the state of the port and
+/// A command's view: its [RespRequest], its client's [Session], and the state of the port and
 /// the node. The package `resp.connection` decides when a command runs, and no command imports it.
 @NullMarked
 package org.bellwether.resp.session;
