@@ -123,14 +123,39 @@ class RedeliveryScopeTest {
             take(key, TAKE_ALL_DUE + "#");
         for (var key : List.of("huey.redis.a", "asgi:channel", "retry"))
             take(key, "BZPOPMIN # 0");
+        for (var key : List.of("messages__queue", "user:7:songs__queue", "a__queue:b"))
+            take(key, "ZPOPMIN # 1");
         for (var key : List.of("cart", "queue:cart"))
             take(key, TAKE_LIST);
 
         crash();
 
         assertKeys("queue:a mails rq:queue:a resque:queue:a resque:shop:queue:a schedule"
-                + " shop:production:retry huey.schedule.a huey.redis.a");
+                + " shop:production:retry huey.schedule.a huey.redis.a messages__queue");
         awaitEvent("redelivery returned 1 job to 'mails': " + replica.view().self().name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no", "yes"})
+    void aCrashUndoesRqsMove_unlessItsWorkerHasStartedTheJob(String all) throws Exception {
+        admin.say("CONFIG SET redeliver-all " + all + " redeliver-exclude rq:queue:no");
+        dropConfirmations();
+        var move = "BLMOVE # #:intermediate LEFT RIGHT 0";
+        take("rq:queue:a", move + "; RPUSH # later; RPUSH #:intermediate other");
+        take("rq:queue:burst", "LMOVE # #:intermediate left right");
+        take("rq:queue:started", move + "; LREM #:intermediate 1 job");
+        take("rq:queue:replaced", move + "; SET #:intermediate text");
+        take("rq:queue:deleted", move + "; DEL #");
+        take("rq:queue:no", move);
+        take("rq:queue:elsewhere", "BLMOVE # active LEFT RIGHT 0");
+        take("own", move);
+        crash();
+
+        assertEquals("[job, later]", admin.say("LRANGE rq:queue:a 0 -1"));
+        assertEquals("[other]", admin.say("LRANGE rq:queue:a:intermediate 0 -1"));
+        assertKeys("rq:queue:a rq:queue:a:intermediate rq:queue:burst active own:intermediate"
+                + " rq:queue:replaced:intermediate rq:queue:deleted:intermediate"
+                + " rq:queue:no:intermediate");
     }
 
     @ParameterizedTest
@@ -176,6 +201,7 @@ class RedeliveryScopeTest {
         take("cart", TAKE_LIST).close();
         take("scripted", "EVAL return(redis.call('lpop','#')) 0").close();
         take("rq:queue:a", "BLPOP # 0").close();
+        take("rq:queue:b", "BLMOVE # #:intermediate LEFT RIGHT 0").close();
         take("huey.redis.a", "BRPOP # 0").close();
         take("airflow", "BRPOP first # first\u0006\u00163 #\u0006\u00163 0").close();
         take("priorities", "BRPOP # #:1 #:2 0").close();
@@ -184,7 +210,7 @@ class RedeliveryScopeTest {
         take("schedule", TAKE_DUE + "#").close();
         awaitDecisions();
 
-        assertKeys("rq:queue:a huey.redis.a airflow plain schedule"
+        assertKeys("rq:queue:a rq:queue:b huey.redis.a airflow plain schedule"
                 + (all.equals("yes") ? " due" : ""));
         awaitEvent("1 job to 'airflow': a client of");
     }
@@ -230,14 +256,21 @@ class RedeliveryScopeTest {
     }
 
     @Test
-    void aLibrarysQueueIsShownWithoutAWorker() {
+    void aLibrarysQueueIsShownBeforeItsFirstPop() {
+        admin.say("LMOVE rq:queue:a rq:queue:a:intermediate LEFT RIGHT");
+        admin.say("ZPOPMIN bull:mail:prioritized");
+        admin.say("EVAL return(redis.call('zrangebyscore',KEYS[1],'-inf',redis.call('time')[1]))"
+                + " 1 queues:default:reserved");
         for (var key : List.of("queue:defualt", "bull:mail:wait", "feed"))
             admin.say("LPUSH " + key + " job");
 
         var report = new CompletableFuture<QueueReport>();
         replica.loop.execute(() -> replica.node.queues().fetch(report::complete));
 
-        assertEquals(List.of("bull:mail:wait LIBRARY", "queue:defualt REDELIVERY"),
+        assertEquals(
+                List.of("bull:mail:prioritized LIBRARY", "bull:mail:wait LIBRARY",
+                        "queue:defualt REDELIVERY", "queues:default:reserved LIBRARY",
+                        "rq:queue:a REDELIVERY"),
                 ((QueueReport.Listed) report.join()).queues().stream()
                         .map(queue -> queue.key() + " " + queue.protection()).sorted().toList());
     }

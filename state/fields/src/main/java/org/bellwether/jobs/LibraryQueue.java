@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// In a name, `*` stands for any text. A namespace such as `shop:production:` may precede it, but
 /// not the key of a record, such as `user:7:`.
 public enum LibraryQueue {
-    /// RQ records a job through a second connection. Narrower names come first.
-    RQ("rq:queue:*", Client.DROPS_JOBS, "blpop lpop"),
+    /// RQ records a job through a second connection, and [moves][#isRqMove] it if the worker has
+    /// one queue. Narrower names come first.
+    RQ("rq:queue:*", Client.DROPS_JOBS, "blpop lpop blmove lmove"),
     /// Without `resque` in the namespace, a polled list could hold anything.
     RESQUE("resque*:queue:*", Client.KEEPS_JOBS, "lpop"),
     /// Sidekiq sends nothing after its pop.
@@ -29,9 +30,13 @@ public enum LibraryQueue {
     HUEY("huey.redis.*", Client.DROPS_JOBS, "brpop rpop bzpopmin zpopmin"),
     /// A script takes all due jobs.
     HUEY_SCHEDULE("huey.schedule.*", Client.DROPS_JOBS, "zremrangebyscore"),
+    /// Symfony Messenger's delayed messages and retries, which a worker then adds to its stream.
+    SYMFONY_SCHEDULE("*__queue", Client.DROPS_JOBS, "zpopmin"),
     /// The list of waiting jobs, under the default prefix.
     BULLMQ("bull:*:wait", Client.RECORDS_JOBS, ""),
-    /// The same for bee-queue.
+    /// Its sorted set of jobs with priorities.
+    BULLMQ_PRIORITIZED("bull:*:prioritized", Client.RECORDS_JOBS, ""),
+    /// bee-queue's list of waiting jobs.
     BEE_QUEUE("bq:*:waiting", Client.RECORDS_JOBS, ""),
     /// Its prefix ends without a colon.
     LARAVEL("*queues:*", Client.RECORDS_JOBS, "");
@@ -54,6 +59,7 @@ public enum LibraryQueue {
     private static final List<String> CELERY_KEY_PARTS = List.of("_kombu.binding.", CELERY_INDEX,
             "unacked_mutex", "celery-task-meta-", CELERY_PRIORITY);
 
+    private static final String RQ_INTERMEDIATE = ":intermediate";
     private static final int KEY_BYTES_MAX = 512;
     private static final List<LibraryQueue> ALL = List.of(values());
 
@@ -121,7 +127,30 @@ public enum LibraryQueue {
     }
 
     private boolean isSchedule() {
-        return this == SIDEKIQ_SCHEDULE || this == SIDEKIQ_RETRY || this == HUEY_SCHEDULE;
+        return this == SIDEKIQ_SCHEDULE || this == SIDEKIQ_RETRY || this == HUEY_SCHEDULE
+                || this == SYMFONY_SCHEDULE;
+    }
+
+    /// Whether the key belongs to a library that needs no redelivery.
+    public static boolean recordsJobs(Bytes key) {
+        var text = textOf(key);
+        return ALL.stream()
+                .anyMatch(queue -> queue.client == Client.RECORDS_JOBS && queue.name.matches(text));
+    }
+
+    /// Whether a command moves a job into RQ's [intermediate list][#intermediateListOf]. RQ marks a
+    /// job that stays there as failed, without running it, so redelivery treats this move as a pop.
+    public static boolean isRqMove(QueueRole role, List<Bytes> arguments) {
+        return role == QueueRole.LIST_MOVE && arguments.size() >= 4
+                && RQ.name.matches(textOf(arguments.get(0)))
+                && arguments.get(1).equals(intermediateListOf(arguments.get(0)))
+                && textOf(arguments.get(2)).equalsIgnoreCase("left");
+    }
+
+    /// Returns the list that has a job's ID until RQ's worker starts the job.
+    public static Bytes intermediateListOf(Bytes queue) {
+        return Bytes.wrap(
+                (new String(queue.array(), ISO_8859_1) + RQ_INTERMEDIATE).getBytes(ISO_8859_1));
     }
 
     /// Whether the key is a list of tokens, in any namespace.

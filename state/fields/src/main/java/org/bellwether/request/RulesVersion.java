@@ -50,7 +50,7 @@ public final class RulesVersion {
     /// Redelivery knows libraries, and a push can cancel a kept element. Release 0.5.0 has this
     /// version.
     public static final int V8 = 8;
-    /// Nodes tell each other whether their data is intact.
+    /// Nodes tell each other whether their data is intact. Redelivery can undo RQ's move.
     public static final int V9 = 9;
     /// The newest version that this program applies.
     public static final int NEWEST = V9;

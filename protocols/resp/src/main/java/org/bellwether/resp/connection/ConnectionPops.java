@@ -136,7 +136,9 @@ final class ConnectionPops {
     }
 
     private static boolean isPop(ParsedRequest request) {
-        return request.queueRole().isPop();
+        var role = request.queueRole();
+        return role.isPop()
+                || (role.isMove() && LibraryQueue.isRqMove(role, request.arguments().allBytes()));
     }
 
     private boolean isPoppingScript(ParsedRequest request) {

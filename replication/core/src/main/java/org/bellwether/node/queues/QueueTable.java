@@ -95,11 +95,16 @@ final class QueueTable {
         boolean isPush = poll.form() == Poll.Form.PUSH;
         boolean showsQueue = isPush || poll.type() == ValueType.STREAM
                 || isByWorker && poll.form() != Poll.Form.OTHER_SCORES;
-        var queue = showsQueue
-                ? findOrAdd(poll.key(), poll.type(),
-                        poll.form() == Poll.Form.MOVE || (isPush && !poll.isEvident()), FULL_BYTES)
-                : queues.get(poll.key());
+        var queue = queues.get(poll.key());
+        if (queue == null && showsQueue)
+            queue = findOrAdd(poll.key(), poll.type(), seemsRecorded(poll), FULL_BYTES);
         if (queue != null) queue.onPoll(poll, nowMillis);
+    }
+
+    /// Guesses from the first request whether workers keep their own record of a queue's jobs.
+    private static boolean seemsRecorded(Poll poll) {
+        return poll.form() == Poll.Form.MOVE
+                || (!poll.isEvident() && LibraryQueue.recordsJobs(poll.key().key()));
     }
 
     private @Nullable KnownQueue findOrAdd(Location key, ValueType type, boolean isRecorded,

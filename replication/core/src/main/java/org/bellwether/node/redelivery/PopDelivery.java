@@ -116,7 +116,7 @@ public final class PopDelivery implements TrackedPop {
 
     @Override
     public StoreCall keeping(StoreCall pop) {
-        mayHaveMembers = owner.machine().calls().roleOf(pop) != QueueRole.LIST_POP;
+        mayHaveMembers = owner.machine().calls().roleOf(pop) == QueueRole.MEMBER_POP;
         return KeepingPop.of(pop, id);
     }
 

@@ -18,6 +18,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.QueueRole;
@@ -99,6 +100,9 @@ public final class Redelivery implements PopTracker {
     public boolean covers(StoreCall call) {
         if (queues.isOff()) return false;
         var role = machine().calls().roleOf(call);
+        if (LibraryQueue.isRqMove(role, call.arguments()))
+            return machine().version() >= RulesVersion.V9
+                    && queues.covers(call.arguments().getFirst(), true);
         if (role != QueueRole.LIST_POP && !(role == QueueRole.MEMBER_POP && coversScripts()))
             return false;
         var form = PopForm.of(call.signature(), role);

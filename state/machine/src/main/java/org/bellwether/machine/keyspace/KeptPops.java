@@ -154,7 +154,7 @@ public final class KeptPops {
         if (queue == null
                 || !(queue.locationIn(keyspace) instanceof Location(int database, var key)))
             return;
-        boolean isLeft = part.origin() == Origin.LEFT_END;
+        boolean isLeft = part.origin() != Origin.RIGHT_END;
         // A write of another type has removed the queue's row, so only wrong tables have one here.
         var row = keyspace.stored(database, key);
         if (row != null && !CollectionRow.isIn(row)) return;

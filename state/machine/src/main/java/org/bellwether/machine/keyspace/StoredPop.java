@@ -48,7 +48,8 @@ record StoredPop(long poppedMillis, List<Part> parts) {
             in.getLong();
             var origin = Origin.CODES.get(in.get());
             parts.add(new Part(serial, origin,
-                    readElements(in, withLists || origin == Origin.SORTED_SET)));
+                    readElements(in,
+                            withLists || origin == Origin.SORTED_SET || origin == Origin.MOVED)));
         }
         return parts;
     }

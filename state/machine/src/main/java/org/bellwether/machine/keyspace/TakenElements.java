@@ -15,10 +15,13 @@ public record TakenElements(Location key, long deadline, Origin origin, List<byt
 
     /// The place to which elements return.
     public enum Origin {
-        RIGHT_END, LEFT_END, SORTED_SET;
+        RIGHT_END, LEFT_END, SORTED_SET,
+        /// The left end, if the element is still in the queue's intermediate list; see
+        /// [org.bellwether.jobs.LibraryQueue#isRqMove].
+        MOVED;
 
         /// In the order of their codes in rows and mutations.
-        public static final List<Origin> CODES = List.of(RIGHT_END, LEFT_END, SORTED_SET);
+        public static final List<Origin> CODES = List.of(RIGHT_END, LEFT_END, SORTED_SET, MOVED);
 
         public ValueType type() {
             return this == SORTED_SET ? ValueType.ZSET : ValueType.LIST;

@@ -60,7 +60,9 @@ public final class PollFinder {
                             RedeliveryScope.isEvidentQueue(key, form)));
             }
             case LIST_MOVE -> {
-                if (!arguments.get(0).equals(arguments.get(1)))
+                if (LibraryQueue.isRqMove(role, arguments))
+                    add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.POP, true));
+                else if (!arguments.get(0).equals(arguments.get(1)))
                     add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.MOVE, false));
             }
             case GROUP_READ -> call.keys().forEach(key -> add(new Poll(new Location(database, key),

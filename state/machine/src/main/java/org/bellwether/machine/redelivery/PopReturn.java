@@ -5,6 +5,7 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Result;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.machine.keyspace.KeptMembers;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.TakenElements;
@@ -12,6 +13,7 @@ import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.Take;
+import org.bellwether.machine.tree.ValueSearch;
 import org.bellwether.machine.tree.Work;
 
 /// Executes [PopRelease#RETURN_POPS]. Members go back as with `ZADD NX`, so the rules need not know
@@ -39,17 +41,39 @@ public final class PopReturn {
 
     /// @return the number of pops that have returned
     public long perform(List<PopId> ids, Work work) {
-        int ended = 0;
+        var ended = new ArrayList<PopId>(ids.size());
         long returned = 0;
-        for (; ended < ids.size(); ended++) {
-            var parts = KeptPops.returnable(execution.keyspace(), ids.get(ended), false, work);
+        for (var id : ids) {
+            var parts = KeptPops.returnable(execution.keyspace(), id, false, work);
             if (!returnMembers(parts)) break;
+            if (!parts.isEmpty() && parts.getFirst().origin() == Origin.MOVED
+                    && !removeFromIntermediateList(parts.getFirst())) {
+                execution.keys().apply(new Mutation.ReleasePops(List.of(id), false));
+                continue;
+            }
+            ended.add(id);
             for (var part : parts)
                 if (part.origin() != Origin.SORTED_SET) count(part, part.elements().size());
             if (!parts.isEmpty()) returned++;
         }
-        execution.keys().apply(new Mutation.ReleasePops(ids.subList(0, ended), true));
+        execution.keys().apply(new Mutation.ReleasePops(ended, true));
         return returned;
+    }
+
+    /// @return false if the job is not there, because its worker has started it
+    private boolean removeFromIntermediateList(TakenElements moved) {
+        var key = LibraryQueue.intermediateListOf(moved.key().key());
+        var outcome = execution.calls().write(execution.keyspace(), moved.key().database(), "lrem",
+                1, scope -> {
+                    if (scope.keys().type(key) != ValueType.LIST) return Result.Absent.ABSENT;
+                    var list = scope.keys().findOrCreate(key, ValueType.LIST).tree();
+                    long position = ValueSearch.lastPositionOf(moved.elements().getFirst(), list);
+                    if (position < 0) return Result.Absent.ABSENT;
+                    list.removeRange(position, position + 1);
+                    scope.keys().announce(key, "lrem");
+                    return Result.Done.DONE;
+                });
+        return outcome.orThrow().result() instanceof Result.Done;
     }
 
     /// @return false if some are left

@@ -13,6 +13,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.jobs.RedeliveryScope;
@@ -56,6 +57,8 @@ public final class WriteTakes implements TakeListener {
     private QueueRole role = QueueRole.NONE;
     /// Whether the client has sent one command, whose reply has all that it pops.
     private boolean isSingle;
+    /// Whether that command is RQ's move, which counts as a pop.
+    private boolean isRqMove;
     private long keptPopsBefore;
     private boolean hasOtherChange;
     /// Whether the write has added to a collection, where a library can record its job.
@@ -117,6 +120,8 @@ public final class WriteTakes implements TakeListener {
         if (isDeletion(part.request())) role = QueueRole.REMOVAL;
         var id = call != null && call.signature() instanceof KeepingPop pop ? pop.popId() : null;
         isSingle = isWholeWrite || id != null;
+        isRqMove = isSingle && call != null && LibraryQueue.isRqMove(role, call.arguments());
+        if (isRqMove) role = QueueRole.LIST_POP;
         keptPopsBefore = keyspace.catalog().kept().pops();
         long writes = keyspace.rowWrites();
         long copied = removed.bytes();
@@ -220,6 +225,8 @@ public final class WriteTakes implements TakeListener {
                 : Math.max(from, execution.calls().sortedSets().firstMemberIn(tree));
         if (first >= to) return;
         queue.taken += to - first;
+        if (isRqMove && keyspace.rulesVersion() >= RulesVersion.V9)
+            removed.copy(key, Origin.MOVED, tree, first, to);
         // A single pop of a list keeps its elements itself, without a copy in the log.
         if (hasRecord || role.isMove() || isSingle && (isList || !mayKeep(key, queue.form)))
             return;
@@ -238,7 +245,9 @@ public final class WriteTakes implements TakeListener {
     private PopForm formOf(UsedQueue queue) {
         boolean isKnown = isSingle || (queue.isScheduleRead && (role == QueueRole.REMOVAL
                 || (role == QueueRole.MEMBER_REMOVAL && queue.isOneRead)));
-        return call != null && isKnown ? PopForm.of(call.signature(), role) : PopForm.OTHER;
+        return call != null && isKnown && !role.isMove()
+                ? PopForm.of(call.signature(), role)
+                : PopForm.OTHER;
     }
 
     private static boolean isQueue(ValueType type) {

@@ -26,6 +26,16 @@ public final class ValueSearch {
         visit(tree.root(), onMatch);
     }
 
+    /// Returns -1 if no element has the value.
+    public static long lastPositionOf(byte[] value, Tree tree) {
+        long[] found = {-1};
+        new ValueSearch(tree, value, true, Long.MAX_VALUE).run(position -> {
+            found[0] = position;
+            return false;
+        });
+        return found[0];
+    }
+
     /// Like [#run], with the counted work that version 4 of the rules prescribes.
     public void runWithCursor(LongPredicate onMatch) {
         var cursor = tree.at(positionAfter(0));
