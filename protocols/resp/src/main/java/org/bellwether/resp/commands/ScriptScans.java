@@ -44,7 +44,7 @@ final class ScriptScans {
     static void scan(ScriptContext script, Arguments arguments, ReplyWriter out) {
         var listing = new ScriptScans(script, ScanCommands.scanOptions(arguments));
         var last = listing.collect(listing.keyOfCursor());
-        long cursor = last == null ? 0 : script.withLoop(() -> script.cursors().add(last));
+        long cursor = last == null ? 0 : script.cursors().add(last);
         out.array(2);
         out.bulkString(cursor);
         ReplyFormats.writeKeys(listing.found, out);
@@ -52,7 +52,7 @@ final class ScriptScans {
 
     static void randomkey(ScriptContext script, Arguments arguments, ReplyWriter out) {
         var after = ScanCommands.ifReadable(script.access(),
-                script.withLoop(script.cursors()::lastRandomKey));
+                script.cursors().lastRandomKey());
         int steps = ScanCommands.randomSteps();
         var keys = readablePage(script, new Read.Scan(after, steps)).keys();
         if (keys.isEmpty() && after != null)
@@ -62,10 +62,8 @@ final class ScriptScans {
             return;
         }
         var key = keys.getLast();
-        out.bulkString(script.withLoop(() -> {
-            script.cursors().setLastRandomKey(key);
-            return key;
-        }));
+        script.cursors().setLastRandomKey(key);
+        out.bulkString(key);
     }
 
     /// Looks at as many keys as the options say, and keeps those that match.
@@ -94,7 +92,7 @@ final class ScriptScans {
         long cursor = options.cursor();
         if (cursor == 0) return null;
         var known = ScanCommands.ifReadable(script.access(),
-                script.withLoop(() -> script.cursors().key(cursor)));
+                script.cursors().key(cursor));
         if (known != null) return known;
         Bytes after = null;
         while (true) {

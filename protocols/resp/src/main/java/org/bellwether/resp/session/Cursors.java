@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The cursors of `SCAN`. A cursor is a number that stands for the last key of a page. It is computed from the key, so that
 /// another node can [find the key][CursorSearch]. Only the keys of the most recently used cursors are kept.
+/// Thread-safe, because a long script must not wait for the event loop at each page.
 public final class Cursors {
     /// Some clients keep cursors as doubles, which have 53 bits.
     private static final int BITS = 52;
@@ -36,7 +37,7 @@ public final class Cursors {
     /// Creates a cursor.
     ///
     /// @param key the last key of the page
-    public long add(Bytes key) {
+    public synchronized long add(Bytes key) {
         long cursor = of(key.array());
         // If two keys have the same cursor, the scan may return keys again, but must not miss any.
         latest = keys.merge(cursor, key, (one, other) -> one.compareTo(other) < 0 ? one : other);
@@ -45,23 +46,23 @@ public final class Cursors {
 
     /// The last key of the page; null if this node does not know the cursor.
     @Nullable
-    public Bytes key(long cursor) {
+    public synchronized Bytes key(long cursor) {
         return keys.get(cursor);
     }
 
     /// The key of the cursor that was created last; null if there is none.
     @Nullable
-    public Bytes latest() {
+    public synchronized Bytes latest() {
         return latest;
     }
 
     /// Where `RANDOMKEY` goes on; null for the first key.
     @Nullable
-    public Bytes lastRandomKey() {
+    public synchronized Bytes lastRandomKey() {
         return lastRandomKey;
     }
 
-    public void setLastRandomKey(@Nullable Bytes key) {
+    public synchronized void setLastRandomKey(@Nullable Bytes key) {
         lastRandomKey = key;
     }
 }

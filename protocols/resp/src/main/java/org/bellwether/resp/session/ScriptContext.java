@@ -30,7 +30,7 @@ public interface ScriptContext extends CommandContext {
     /// Returns the number of keys, with the script's own writes. It checks no permissions.
     long keyCount(int database);
 
-    /// Returns the cursors of all scripts on this node. They belong to the event loop.
+    /// Returns the cursors of all scripts on this node.
     Cursors cursors();
 
     /// Returns a Redis port of this node, which belongs to the event loop; null if it has none.

@@ -26,7 +26,7 @@ public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepB
     private static final long MIB = 1 << 20;
     private static final Duration SCRUB_EVERY_MAX = Duration.ofDays(3650);
     /// No caller waits longer.
-    private static final Duration SCRIPT_TIME_MAX = Duration
+    public static final Duration SCRIPT_TIME_MAX = Duration
             .ofMillis(Limits.DEFAULT.timeoutMillisMax());
 
     public static final MaintenanceConfig DEFAULT = new MaintenanceConfig(64 * MIB,

@@ -1,11 +1,14 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Versioned;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.OpenEntry;
@@ -20,12 +23,14 @@ import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.Write;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.ReadAheadView;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// One write that the leader executes off the loop, in an entry of its own.
-final class OffLoopWrite implements WriteHost {
+final class OffLoopWrite implements WriteHost, RowReader {
     /// The objects of one key or argument in a decoded command.
     private static final int PART_OBJECT_BYTES = 96;
 
@@ -39,7 +44,7 @@ final class OffLoopWrite implements WriteHost {
     /// The memory of the command, if the thread has decoded it.
     private long decodedBytes;
     /// Used by the thread only.
-    private @Nullable View view;
+    private @Nullable ReadAheadView view;
 
     record Done(OpenEntry entry, Outcome outcome) {}
 
@@ -115,7 +120,24 @@ final class OffLoopWrite implements WriteHost {
 
     @Override
     public RowReader rows() {
-        return thread;
+        return this;
+    }
+
+    /// A script that flushes a cache deletes each key that it has just listed.
+    @Override
+    public @Nullable Versioned get(Bytes key) {
+        var scanned = view == null ? null : view.scannedRow(key);
+        return scanned != null ? scanned : thread.get(key);
+    }
+
+    @Override
+    public List<Bytes> expiredKeys(long deadline, int keysMax) {
+        return thread.expiredKeys(deadline, keysMax);
+    }
+
+    @Override
+    public CommitMetadata metadata() {
+        return thread.metadata();
     }
 
     @Override
@@ -130,7 +152,7 @@ final class OffLoopWrite implements WriteHost {
 
     @Override
     public View view() {
-        if (view == null) view = thread.withLoop(layers::prepareView).get();
+        if (view == null) view = new ReadAheadView(thread.withLoop(layers::prepareView).get());
         return view;
     }
 }
