@@ -24,7 +24,7 @@ data:
     {{- /* YAML reads these words as booleans, unless they are quoted. */}}
     {{- $settings := deepCopy (.Values.settings | default dict) }}
     {{- $yesNo := list "yes" "no" }}
-    {{- range $name, $words := dict "history" (list "on" "off") "redeliver-all" $yesNo "redeliver-auto" $yesNo "allow-flushdb" $yesNo "allow-app-config" $yesNo }}
+    {{- range $name, $words := dict "history" (list "on" "off") "redeliver-all" $yesNo "redeliver-auto" $yesNo "allow-flushdb" $yesNo "allow-app-config" $yesNo "allow-redis-conf" $yesNo }}
     {{- if kindIs "bool" (get $settings $name) }}
     {{- $_ := set $settings $name (get $settings $name | ternary (first $words) (last $words)) }}
     {{- end }}{{ end }}

@@ -21,6 +21,9 @@ public enum Setting {
     /// Whether a user with write access to all keys may run `FLUSHDB`: `yes` or `no`. A node with
     /// `--resp-flush` always allows it.
     ALLOW_FLUSHDB(7, Effect.AT_COMMIT, "no", Setting::yesOrNo),
+    /// Whether the password of `bell redis-server` may run `CONFIG SET` for the settings that
+    /// `redis.conf` may set: `yes` or `no`. A cluster that this command creates has `yes`.
+    ALLOW_REDIS_CONF(9, Effect.AT_COMMIT, "no", Setting::yesOrNo),
     /// Whether changes are recorded for watches and for reads at past revisions: `on`, `off`, or
     /// `auto` to record only the keys that a request needs.
     HISTORY(5, Effect.AT_ONCE, "auto", text -> oneOf(List.of("auto", "on", "off"), text)),

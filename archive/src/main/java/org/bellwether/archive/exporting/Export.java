@@ -189,10 +189,7 @@ public final class Export implements AutoCloseable {
         var file = new RdbFileWriter(request.format, parts);
         var only = request.only;
         if (only == null) {
-            moment.functions().forEach(file::writeFunctions);
-            moment.forEach(file::writeKey);
-            file.omit(RdbOmission.LEASES, moment.catalog().side().leases());
-            file.omit(RdbOmission.KEPT_POPS, moment.catalog().kept().pops());
+            new RdbSnapshot(moment).writeTo(file);
         } else {
             var value = moment.valueIn(moment.catalog().rowKey(only.database, only.key));
             if (value != null) file.writeKey(only.database, only.key, value);

@@ -1,8 +1,12 @@
 package org.bellwether.archive.exporting;
 
+import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
@@ -35,6 +39,27 @@ public final class Exports {
         running.add(export);
         Thread.ofPlatform().name("export").daemon().start(export::run);
         return export;
+    }
+
+    /// Starts a task with the data that the node has applied.
+    public CompletableFuture<Void> withSnapshot(Supplier<List<Bytes>> functions,
+            RdbSnapshot.Task task) {
+        var moments = new Moments(loop, watches.get(), functions);
+        return CompletableFuture.runAsync(() -> {
+            try (var moment = onlyMomentOf(moments)) {
+                if (moment.catalog().settings().isImporting())
+                    throw new IOException("an import is unfinished, so the cluster may lack keys");
+                task.run(new RdbSnapshot(moment));
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }, Thread.ofPlatform().name("save").daemon()::start);
+    }
+
+    private static Moment onlyMomentOf(Moments moments) throws IOException {
+        try (moments) {
+            return Objects.requireNonNull(moments.next());
+        }
     }
 
     public List<Export> running() {

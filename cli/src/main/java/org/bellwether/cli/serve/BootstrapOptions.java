@@ -48,6 +48,7 @@ final class BootstrapOptions {
     private @Nullable Path restoreKeyFile;
 
     private boolean isOfList;
+    private Settings dropInSettings = DropInOption.SETTINGS;
     private final DeclaredPasswords passwords = new DeclaredPasswords();
 
     /// Passes what the creation of a cluster has hashed on to the running node.
@@ -113,11 +114,15 @@ final class BootstrapOptions {
         }
     }
 
+    void setDropInSettings(Settings settings) {
+        dropInSettings = settings;
+    }
+
     /// Returns the settings of a new, empty cluster. `--drop-in` turns none on that the cluster
     /// file turns off.
     Settings firstSettings(boolean isDropIn) {
         if (!isDropIn) return Settings.DEFAULT;
-        var values = new TreeMap<>(DropInOption.SETTINGS.values());
+        var values = new TreeMap<>(dropInSettings.values());
         declaration().settings().forEach((setting, value) -> {
             if (value.equals(setting.defaultValue())) values.remove(setting.word());
         });

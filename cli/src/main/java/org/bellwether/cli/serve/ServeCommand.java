@@ -67,9 +67,15 @@ public final class ServeCommand implements Runnable {
         }
     }
 
+    /// Returns the number of voters that the options lead to once all nodes have joined.
+    public int plannedVoters() {
+        return options.plannedVoters();
+    }
+
     /// Runs the node for another command.
     public void run(StartSteps added) {
         steps = added;
+        options.bootstrap.setDropInSettings(added.dropInSettings());
         run();
     }
 

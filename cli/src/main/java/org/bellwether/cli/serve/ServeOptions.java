@@ -279,6 +279,12 @@ final class ServeOptions {
         return voters == null ? Bootstrap.VOTERS_TARGET : voters;
     }
 
+    /// See [ServeCommand#plannedVoters].
+    int plannedVoters() {
+        if (!nodes.isEmpty()) return Math.min(nodes.size(), votersTarget());
+        return join.isEmpty() ? 1 : votersTarget();
+    }
+
     /// Fills in the addresses that no option sets.
     ///
     /// @param hasToken whether the node joins a secure cluster

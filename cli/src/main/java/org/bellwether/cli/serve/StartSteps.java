@@ -3,6 +3,8 @@ package org.bellwether.cli.serve;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.bellwether.api.KeyValueClient;
+import org.bellwether.api.Settings;
+import org.bellwether.cli.options.DropInOption;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.FolderCluster;
@@ -27,6 +29,11 @@ public interface StartSteps {
     /// Whether `--new` always creates a secure cluster, and prints none of its secrets.
     default boolean securesSilently() {
         return false;
+    }
+
+    /// Returns the settings that `--drop-in` gives a new cluster.
+    default Settings dropInSettings() {
+        return DropInOption.SETTINGS;
     }
 
     /// Called before anything is written to the data directory. It may put a node there.

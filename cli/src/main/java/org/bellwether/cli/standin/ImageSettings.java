@@ -161,7 +161,7 @@ final class ImageSettings {
                 isDisabled |= command.equalsIgnoreCase("flushdb");
                 if (!command.matches("(?i)flushdb|flushall|")) {
                     throw variable.refusal("only FLUSHDB and FLUSHALL can be disabled; remove "
-                            + command + ", and restrict a user with ACL SETUSER");
+                            + command + ", and disable it with the option rename-command");
                 }
             }
         }

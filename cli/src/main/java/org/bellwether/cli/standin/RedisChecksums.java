@@ -38,6 +38,11 @@ record RedisChecksums(List<String> lines) {
         return new RedisChecksums(lines);
     }
 
+    /// Returns the checksum of a file that will get this name.
+    static RedisChecksums of(Path file, String name) throws IOException {
+        return new RedisChecksums(List.of(checksumOf(file) + SEPARATOR + name));
+    }
+
     private static String checksumOf(Path file) throws IOException {
         if (!Files.isRegularFile(file)) throw new IOException(file + " is not a readable file");
         try (var in = new DigestInputStream(Files.newInputStream(file),
@@ -73,6 +78,11 @@ record RedisChecksums(List<String> lines) {
     RedisChecksums and(RedisChecksums others) {
         return new RedisChecksums(
                 Stream.concat(lines.stream(), others.lines.stream()).distinct().toList());
+    }
+
+    RedisChecksums without(String name) {
+        return new RedisChecksums(
+                lines.stream().filter(line -> !nameIn(line).equals(name)).toList());
     }
 
     List<String> names() {

@@ -34,6 +34,15 @@ record RedisFiles(Path dir, String dbfilename, boolean appendonly, String append
                 aofLoadTruncated);
     }
 
+    Path dump() {
+        return dir.resolve(dbfilename);
+    }
+
+    RedisFiles withoutAof() {
+        return new RedisFiles(dir, dbfilename, false, appendfilename, appenddirname,
+                aofLoadTruncated);
+    }
+
     boolean hasAof() {
         return mayExist(aofDirectory()) || mayExist(dir.resolve(appendfilename));
     }
@@ -53,13 +62,13 @@ record RedisFiles(Path dir, String dbfilename, boolean appendonly, String append
         var candidates = appendonly
                 ? List.of(aofDirectory().resolve(appendfilename + ".manifest"),
                         dir.resolve(appendfilename))
-                : List.of(dir.resolve(dbfilename));
+                : List.of(dump());
         return candidates.stream().filter(RedisFiles::mayExist).findFirst().orElse(null);
     }
 
     /// Returns the existing files that these options name, whatever `appendonly` says.
     List<Path> named() throws IOException {
-        var files = new ArrayList<>(List.of(dir.resolve(dbfilename), dir.resolve(appendfilename)));
+        var files = new ArrayList<>(List.of(dump(), dir.resolve(appendfilename)));
         for (var part : entriesOf(aofDirectory()))
             if (nameOf(part).startsWith(appendfilename)) files.add(part);
         return files.stream().filter(RedisFiles::mayExist).toList();

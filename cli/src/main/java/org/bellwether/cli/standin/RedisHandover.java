@@ -133,7 +133,7 @@ final class RedisHandover {
 
     /// An interrupted run may have moved the old files aside.
     private RdbFormat formatOf(RedisFiles files) throws IOException {
-        var old = files;
+        var old = SavedDump.originalsOf(files);
         for (int number = lastAside(); number > 0 && old.named().isEmpty(); number--)
             old = files.in(dir.resolve(ASIDE + number));
         return old.areOlderThanRedis7() ? RdbFormat.REDIS_6_2 : RdbFormat.REDIS_7_0;

@@ -1,10 +1,14 @@
 package org.bellwether.cli.standin;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -14,22 +18,25 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.PortPassword;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.resp.commands.AllCommands;
 import org.bellwether.resp.config.NetworkReach;
+import org.bellwether.resp.config.RedisConf;
 import org.jspecify.annotations.Nullable;
 
 /// The options of `redis-server`, translated for a node. The last value of an option wins.
 final class RedisOptions {
-    /// The cluster settings that Redis has too.
-    private static final List<Setting> SETTINGS = List.of(Setting.ACLLOG_MAX_LEN,
-            Setting.LATENCY_MONITOR_THRESHOLD, Setting.MAXMEMORY, Setting.MAXMEMORY_POLICY,
-            Setting.MAXMEMORY_SAMPLES, Setting.NOTIFY_KEYSPACE_EVENTS,
-            Setting.SLOWLOG_LOG_SLOWER_THAN, Setting.SLOWLOG_MAX_LEN, Setting.TIMEOUT);
 
     private final Path dir;
     private final List<String> ignoredSettings;
     private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
     private final Map<String, Directive> ignored = new TreeMap<>();
     private final List<Directive> users = new ArrayList<>();
+    private final Set<String> disabledCommands = new HashSet<>();
+    private @Nullable Directive scriptTime;
+    private int minReplicas;
+    private boolean hasPasswordFile;
+    private StartRecord.PasswordSource passwordSource = StartRecord.PasswordSource.OPTION;
     private int port = 6379;
     private @Nullable Directive bind;
     private boolean protectedMode;
@@ -51,6 +58,7 @@ final class RedisOptions {
         users.stream().filter(user -> !restatesPassword(user))
                 .forEach(ForeignOptions::requireHarmless);
         ignored.values().forEach(ForeignOptions::requireHarmless);
+        if (scriptTime != null && scriptTime() == null) ignored.put(scriptTime.name(), scriptTime);
         if (port == 0) throw new Failure(Exit.USAGE, "port 0 leaves clients no way to connect");
     }
 
@@ -66,12 +74,30 @@ final class RedisOptions {
             case "appendfilename" -> appendfilename = fileNameOf(directive);
             case "appenddirname" -> appenddirname = fileNameOf(directive);
             case "aof-load-truncated" -> aofLoadTruncated = directive.isYes();
+            case "rename-command" -> disable(directive);
+            case "lua-time-limit", "busy-reply-threshold" -> {
+                ForeignOptions.requireKnown(directive);
+                scriptTime = directive;
+            }
+            case "min-replicas-to-write", "min-slaves-to-write" ->
+                minReplicas = directive.text().equals("0") ? 0 : directive.number(Short.MAX_VALUE);
             case "databases" -> {
                 if (directive.number(Limits.DATABASES) < Limits.DATABASES)
                     ignored.put(directive.name(), directive);
             }
             default -> applyOther(directive);
         }
+    }
+
+    private void disable(Directive rename) {
+        if (rename.values().size() != 2 || !rename.values().getLast().isEmpty()) {
+            throw rename.refusal("a command cannot get another name; disable it with the name \"\","
+                    + " or restrict a user with ACL SETUSER");
+        }
+        var command = rename.values().getFirst().toUtf8().toLowerCase(Locale.ROOT);
+        if (!AllCommands.canDisable(command))
+            throw rename.refusal("expected a command of Redis other than GET");
+        disabledCommands.add(command);
     }
 
     private void applyOther(Directive directive) {
@@ -81,7 +107,8 @@ final class RedisOptions {
             ignored.put(ForeignOptions.currentName(directive), directive);
             return;
         }
-        if (!SETTINGS.contains(setting)) throw directive.refusal("set it with `bell config`");
+        if (!RedisConf.SETTINGS.contains(setting))
+            throw directive.refusal("set it with `bell config`");
         var problem = setting.problemWith(directive.text());
         if (problem != null) throw directive.refusal(problem);
         settings.put(setting, setting.parse(directive.text()));
@@ -114,8 +141,47 @@ final class RedisOptions {
         settings.put(Setting.ALLOW_FLUSHDB, "no");
     }
 
+    void notePasswordOfImage() {
+        passwordSource = StartRecord.PasswordSource.IMAGE_VARIABLE;
+    }
+
+    /// Notes that an option of `bell serve` sets the password.
+    void usePasswordFile() {
+        hasPasswordFile = true;
+    }
+
     StartRecord startRecord() {
-        return new StartRecord(files(), ignoredSettings);
+        return new StartRecord(files(), ignoredSettings,
+                hasPassword() ? passwordSource : StartRecord.PasswordSource.NONE);
+    }
+
+    boolean hasPassword() {
+        return hasPasswordFile || !password.isEmpty();
+    }
+
+    Set<String> disabledCommands() {
+        return Set.copyOf(disabledCommands);
+    }
+
+    /// Redis lets a script run on after its limit, so a lower one must not stop scripts here.
+    ///
+    /// @return null unless the options raise the limit
+    @Nullable
+    Duration scriptTime() {
+        if (scriptTime == null || !scriptTime.text().matches("[0-9]{1,18}")) return null;
+        var time = Duration.ofMillis(Long.parseLong(scriptTime.text()));
+        if (time.isZero() || time.compareTo(MaintenanceConfig.SCRIPT_TIME_MAX) > 0)
+            return MaintenanceConfig.SCRIPT_TIME_MAX;
+        return time.compareTo(Limits.PROGRAM_TIME) > 0 ? time : null;
+    }
+
+    /// Returns why a quorum of so many voters is less than `min-replicas-to-write`; null if it is
+    /// not.
+    @Nullable
+    String refusalOfVoters(int voters) {
+        if (minReplicas <= voters / 2) return null;
+        return "min-replicas-to-write: a quorum has so many replicas only with "
+                + (2 * minReplicas + 1) + " voters. Set BELLWETHER_NODES, or remove this option";
     }
 
     Path nodeDir() {

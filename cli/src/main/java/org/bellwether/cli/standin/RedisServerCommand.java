@@ -60,12 +60,18 @@ public final class RedisServerCommand implements Runnable {
         var reach = options.reach();
         var resp = new Address(reach.host().getHostAddress(), options.port());
         var serve = serveArguments(options, resp, variables);
-        boolean mayHavePeers = options.password() != null || has(serve, "--resp-password-file")
-                || service.allowsEmptyPassword();
+        if (has(serve, "--resp-password-file")) options.usePasswordFile();
+        service.requireNoLostPassword(options);
+        boolean mayHavePeers = options.hasPassword() || service.allowsEmptyPassword();
         if (!mayHavePeers && (joins(serve) || has(serve, "--listen")))
             throw new Failure(Exit.USAGE, PASSWORD_NEEDED);
+        var command = ServeCommand.parse(serve);
+        int plannedVoters = command.plannedVoters();
+        var refusal = options.refusalOfVoters(plannedVoters);
+        if (refusal != null && !StartRecord.hasNode(options.files().dir()))
+            throw new Failure(Exit.USAGE, refusal);
         options.startRecord().save();
-        ServeCommand.parse(serve).run(new StandInSteps(options, reach, mayHavePeers));
+        command.run(new StandInSteps(options, reach, mayHavePeers, plannedVoters));
     }
 
     private static List<String> serveArguments(RedisOptions options, Address resp,
@@ -88,6 +94,9 @@ public final class RedisServerCommand implements Runnable {
         if (!joins(all) && !has(all, "--new")) all.add("--new");
         if (!variables.containsKey("BELLWETHER_DROP_IN") && !has(all, "--drop-in"))
             all.add("--drop-in");
+        var scriptTime = options.scriptTime();
+        if (scriptTime != null && !has(all, "--script-time"))
+            all.add("--script-time=" + scriptTime.toMillis() + "ms");
         var warning = sources.warning();
         if (warning != null) System.err.println("bell: " + warning);
         return all;

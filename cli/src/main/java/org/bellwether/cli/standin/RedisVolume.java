@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.bellwether.archive.exporting.SaveMark;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.files.SavedData;
 import org.bellwether.cli.terminal.FailureReason;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The first start imports that data into a new cluster in a staging directory, adds the checksums
 /// of Redis's files, and renames the directory. So after a crash, either the node has all of the
-/// data, or there is no node and the next start begins again. Redis's files are only read.
+/// data, or there is no node and the next start begins again. This class only reads Redis's files.
 ///
 /// Other checksums at a later start mean that Redis has run again. Each side may then have writes
 /// that the other lacks, and only the operator can choose between them.
@@ -129,8 +130,9 @@ final class RedisVolume {
     }
 
     private void importIfAny(Creation creation) throws IOException, StartException {
-        var source = files.loaded();
-        var ignored = files.ignored().stream().map(file -> files.dir().relativize(file).toString())
+        var chosen = chooseFiles();
+        var source = chosen.loaded();
+        var ignored = chosen.ignored().stream().map(file -> files.dir().relativize(file).toString())
                 .collect(Collectors.joining(", "));
         if (source == null) {
             if (ignored.isEmpty()) return;
@@ -158,8 +160,23 @@ final class RedisVolume {
                     again, or go back to Redis. To accept a part of the data, move the files \
                     elsewhere, start empty, and run `bell import` with --partial or --exclude""");
         }
-        log.info("the import is complete. Redis's files get no further writes; each start reads"
-                + " them to detect changes, until you delete them");
+        log.info("the import is complete. Only SAVE and BGSAVE update Redis's files; each start"
+                + " reads them to detect changes, until you delete them");
+    }
+
+    /// A node saves no AOF, so its file is imported whatever `appendonly` says.
+    private RedisFiles chooseFiles() throws IOException, StartException {
+        if (!files.appendonly() || SaveMark.readFrom(files.dump()) == null) return files;
+        var saved = Files.getLastModifiedTime(files.dump());
+        for (var file : files.named()) {
+            if (Files.getLastModifiedTime(file).compareTo(saved) <= 0) continue;
+            throw new StartException(
+                    """
+                            a node has saved %s, but %s was written or copied later, so either may have \
+                            the latest data. Move the RDB file or the whole AOF elsewhere, and start again"""
+                            .formatted(files.dump(), file));
+        }
+        return files.withoutAof();
     }
 
     private void importAtomically(Path source, Creation creation)
@@ -185,7 +202,7 @@ final class RedisVolume {
         // The AOF of Redis 6 is empty until the first write.
         if (source.endsWith(files.appendfilename()) && Files.size(source) == 0) return;
         try (var data = SavedData.open(source, staging)) {
-            if (files.appendonly() && files.aofLoadTruncated()) data.allowTornTail();
+            if (!source.equals(files.dump()) && files.aofLoadTruncated()) data.allowTornTail();
             StagingNode.load(data, staged, config);
         }
     }

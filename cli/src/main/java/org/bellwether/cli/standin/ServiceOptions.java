@@ -39,6 +39,8 @@ final class ServiceOptions {
     private final Consumer<String> warnings;
     private final @Nullable ImageVolumes image;
     private final ImageSettings settings;
+    /// Whether the operator has turned off a variable that has a password.
+    private boolean dropsPassword;
 
     /// @param variables the environment, without empty variables
     ServiceOptions(Map<String, String> variables, Path workingDir, Consumer<String> warnings) {
@@ -64,6 +66,23 @@ final class ServiceOptions {
         }
     }
 
+    /// @throws Failure if the node has lost its password, perhaps because a variable is unset
+    void requireNoLostPassword(RedisOptions options) {
+        if (options.hasPassword() || allowsEmptyPassword()) return;
+        try {
+            var last = StartRecord.lastPasswordIn(options.files().dir());
+            if (last == StartRecord.PasswordSource.NONE
+                    || (dropsPassword && last == StartRecord.PasswordSource.IMAGE_VARIABLE))
+                return;
+        } catch (IOException failed) {
+            throw new Failure(Exit.USAGE, "cannot read " + FailureReason.of(failed));
+        }
+        throw new Failure(Exit.USAGE, """
+                this node had a password at its last start, but now requirepass or its variable \
+                is empty or missing. Set it again, or, to open all keys to clients without a \
+                password, set %s=yes""".formatted(ALLOW_EMPTY_PASSWORD));
+    }
+
     private RedisOptions merge(DirectiveReader command) throws IOException {
         var ignored = ignoreUnwanted(command);
         var added = new ArrayList<DirectiveReader>();
@@ -79,6 +98,7 @@ final class ServiceOptions {
         added.forEach(reader -> all.addAll(reader.directives()));
         all.addAll(command.ofOptions());
         var dir = chooseDir(command, added);
+        boolean hasOption = passwordIn(all) != null;
         addPassword(all, dir);
         // Bitnami's own configuration turns the AOF on.
         boolean isBitnami = variables.containsKey("REDIS_EXTRA_FLAGS")
@@ -88,6 +108,7 @@ final class ServiceOptions {
             all.addFirst(new Directive("appendonly", List.of(Bytes.utf8("yes")), "default"));
         var options = new RedisOptions(all, dir, !keyword(PROTECTED_MODE_DEFAULT).equals("no"),
                 ignored);
+        if (!hasOption && options.hasPassword()) options.notePasswordOfImage();
         if (settings.disablesFlushdb()) options.disableFlushdb();
         return options;
     }
@@ -100,6 +121,7 @@ final class ServiceOptions {
         if (follow.matches("no|false") && !settings.names().isEmpty()) {
             warnings.accept("ignored, as " + FOLLOW + " says: "
                     + String.join(", ", settings.names()));
+            dropsPassword = !settings.passwordNames().isEmpty();
             settings.ignore(settings.names());
         }
         if (!follow.isEmpty()) return List.of();

@@ -2,14 +2,21 @@ package org.bellwether.cli.standin;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
+import org.bellwether.api.Member;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.cli.options.DropInOption;
 import org.bellwether.cli.serve.SoleMember;
 import org.bellwether.cli.serve.StartSteps;
 import org.bellwether.resp.config.NetworkReach;
+import org.bellwether.resp.config.RedisConf;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
@@ -21,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Starts a node in the place of a Redis server.
 ///
 /// Its cluster is secure even without a password, and only the Redis ports waive the login then. So
-/// a password can come and go between starts. A node cannot see the passwords of its peers, so one
+/// a password can be added or removed later. A node cannot see the passwords of its peers, so one
 /// with peers needs a password, or the operator's consent to go without.
 final class StandInSteps implements StartSteps {
     /// After this time without a quorum the ports open, because an operator needs them for the repair.
@@ -34,13 +41,18 @@ final class StandInSteps implements StartSteps {
     private final RedisOptions options;
     private final NetworkReach reach;
     private final boolean mayHavePeers;
+    private final int plannedVoters;
+    private final SavedDump dump;
     private boolean isAlone;
     private boolean isNewMember;
 
-    StandInSteps(RedisOptions options, NetworkReach reach, boolean mayHavePeers) {
+    StandInSteps(RedisOptions options, NetworkReach reach, boolean mayHavePeers,
+            int plannedVoters) {
         this.options = options;
         this.reach = reach;
         this.mayHavePeers = mayHavePeers;
+        this.plannedVoters = plannedVoters;
+        this.dump = new SavedDump(options.files());
     }
 
     @Override
@@ -48,7 +60,9 @@ final class StandInSteps implements StartSteps {
         var log = LoggerFactory.getLogger("bell");
         if (!options.ignored().isEmpty())
             log.info("these options have no effect here: {}", String.join(", ", options.ignored()));
-        return SoleMember.returnToLoopback(config).withRespConfigs(this::adjustPort);
+        var conf = new RedisConf(dump, options.disabledCommands());
+        return SoleMember.returnToLoopback(config)
+                .withRespConfigs(port -> adjustPort(port).withConf(conf));
     }
 
     private RespConfig adjustPort(RespConfig port) {
@@ -71,6 +85,12 @@ final class StandInSteps implements StartSteps {
     }
 
     @Override
+    public Settings dropInSettings() {
+        return DropInOption.SETTINGS
+                .with(new SettingsEdit(Map.of(Setting.ALLOW_REDIS_CONF, "yes")));
+    }
+
+    @Override
     public void prepareFolder(boolean mustJoin, FirstNode first) throws StartException {
         new RedisVolume(options.files(), options.nodeDir()).prepare(mustJoin, first::createIn);
         isNewMember = !Bootstrap.isNode(options.nodeDir());
@@ -79,6 +99,9 @@ final class StandInSteps implements StartSteps {
     @Override
     public @Nullable String refusalOf(FolderCluster cluster) {
         isAlone = cluster.isAlone();
+        int voters = 1 + (int) cluster.peers().stream().filter(Member::voter).count();
+        var tooFew = options.refusalOfVoters(Math.max(voters, plannedVoters));
+        if (tooFew != null) return tooFew;
         if (cluster.isSecure())
             return cluster.peers().isEmpty() || mayHavePeers
                     ? null
@@ -91,6 +114,7 @@ final class StandInSteps implements StartSteps {
     @Override
     public void beforeClients(KeyValueClient store) throws IOException {
         options.startRecord().save();
+        dump.open();
         awaitReads(store);
         new OptionSettings(options.nodeDir(), options.settings()).apply(store, isAlone);
     }

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.io.Serial;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.folder.AtomicFile;
@@ -18,11 +20,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A node without this file is of release 0.4.0. So that a crash cannot make a new node look like
 /// that, the file is written first, and waits beside the node's directory until the node exists.
-/// Its lines are `dbfilename`, `appendfilename`, `appenddirname`, and then the ignored settings.
+/// Its lines are `dbfilename`, `appendfilename`, `appenddirname`, the ignored settings, and the
+/// source of the password if there is one.
 ///
 /// @param ignored the names of the [ImageSettings] that the node has never followed
-record StartRecord(RedisFiles files, List<String> ignored) {
+record StartRecord(RedisFiles files, List<String> ignored, PasswordSource password) {
     private static final int FILE_NAMES = 3;
+
+    /// The origin of a node's password. `IMAGE_VARIABLE` is one of the [ImageSettings].
+    enum PasswordSource {
+        NONE, OPTION, IMAGE_VARIABLE;
+
+        private String line() {
+            return "password=" + name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     /// The file is not what [#save] has written.
     static final class CorruptException extends IOException {
@@ -43,9 +55,24 @@ record StartRecord(RedisFiles files, List<String> ignored) {
         var lines = text.lines().toList();
         if (lines.size() < FILE_NAMES || text.indexOf('\ufffd') >= 0)
             throw new CorruptException(file);
+        var ignored = new ArrayList<>(lines.subList(FILE_NAMES, lines.size()));
+        var password = PasswordSource.NONE;
+        for (var source : PasswordSource.values())
+            if (ignored.remove(source.line())) password = source;
         return new StartRecord(
-                new RedisFiles(dir, lines.get(0), false, lines.get(1), lines.get(2), true),
-                lines.subList(FILE_NAMES, lines.size()));
+                new RedisFiles(dir, lines.get(0), false, lines.get(1), lines.get(2), true), ignored,
+                password);
+    }
+
+    /// Returns the source at the last start of a node; none if that is unknown.
+    static PasswordSource lastPasswordIn(Path dir) throws IOException {
+        try {
+            var last = readIn(dir);
+            boolean hasRun = hasNode(dir) || Files.exists(inNode(dir));
+            return hasRun && last != null ? last.password : PasswordSource.NONE;
+        } catch (CorruptException unknown) {
+            return PasswordSource.NONE;
+        }
     }
 
     /// Takes no lock, so it also answers for a running node.
@@ -61,6 +88,7 @@ record StartRecord(RedisFiles files, List<String> ignored) {
         for (var name : List.of(files.dbfilename(), files.appendfilename(), files.appenddirname()))
             text.append(name).append('\n');
         ignored.forEach(name -> text.append(name).append('\n'));
+        if (password != PasswordSource.NONE) text.append(password.line()).append('\n');
         try {
             var content = text.toString().getBytes(UTF_8);
             if (Files.notExists(file) || !Arrays.equals(Files.readAllBytes(file), content))

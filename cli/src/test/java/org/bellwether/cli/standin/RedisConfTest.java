@@ -11,12 +11,14 @@ import java.net.InetAddress;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Setting;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.PortPassword;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +84,19 @@ class RedisConfTest {
         assertEquals(PortPassword.of("é"), parse("redis.conf").password());
     }
 
+    @ParameterizedTest
+    @CsvSource({"100,", "5000,", "5001, PT5.001S", "600000, PT1M", "0, PT1M"})
+    void theTimeOfScriptsOnlyRises(String millis, @Nullable Duration expected) {
+        assertEquals(expected, parse("--busy-reply-threshold", millis).scriptTime());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, true", "1, 1, false", "1, 3, true", "2, 3, false", "2, 5, true"})
+    void aQuorumMustHaveTheReplicasToWrite(String replicas, int voters, boolean isEnough) {
+        assertEquals(isEnough,
+                parse("--min-slaves-to-write", replicas).refusalOfVoters(voters) == null);
+    }
+
     @Test
     void includedFilesAreReadInOrder_relativeToDir() throws IOException {
         Files.createDirectory(dir.resolve("sub"));
@@ -97,7 +112,8 @@ class RedisConfTest {
     @ParameterizedTest
     @ValueSource(strings = {"user default on >secret", "aclfile users.acl", "tls-port 6380",
             "rename-command CONFIG secret", "slaveof 127.0.0.1 1", "loadmodule json.so", "port 0",
-            "cluster-enabled yes", "unixsocket redis.sock", "min-slaves-to-write 1", "databases 17",
+            "cluster-enabled yes", "unixsocket redis.sock", "min-slaves-to-write many",
+            "rename-command GET ''", "rename-command secret ''", "databases 17",
             "requirepas secret", "requirepass=secret", "secret", "requirepass", "maxmemory much",
             "requirepass secret # comment", "requirepass \"secret", "requirepass 'secret's",
             "requirepass\u00a0secret", "loglevel notice --requirepass secret", "dir missing",

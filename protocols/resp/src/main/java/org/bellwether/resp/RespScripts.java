@@ -11,6 +11,7 @@ import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.resp.commands.AllCommands;
+import org.bellwether.resp.config.RedisConf;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptHost;
 import org.bellwether.resp.scripts.ScriptRunner;
@@ -40,8 +41,8 @@ public final class RespScripts implements ProgramRunner {
     }
 
     /// Returns the commands for a Redis port of this node.
-    CommandTable<ServedCommand> newTable() {
-        return AllCommands.table(scripts);
+    CommandTable<ServedCommand> newTable(RedisConf conf) {
+        return AllCommands.table(scripts, conf);
     }
 
     public void drawOn(MemoryAccount account) {
@@ -59,8 +60,9 @@ public final class RespScripts implements ProgramRunner {
 
     private ScriptRunner runner() {
         if (runner == null) {
+            var commands = newTable(node == null ? RedisConf.NONE : node.conf());
             runner = new ScriptRunner(
-                    new ScriptHost(store, security, newTable(), node, new Cursors()),
+                    new ScriptHost(store, security, commands, node, new Cursors()),
                     scripts);
         }
         return runner;

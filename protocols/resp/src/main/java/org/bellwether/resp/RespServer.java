@@ -62,7 +62,7 @@ public final class RespServer implements FrontEnd {
         this.loop = backend.node().loop();
         this.port = new RespPort(backend.node(), backend.abandoned(),
                 new RespPortState.Setup(version, config, bounds,
-                        backend.scripts().newTable(), ClusterCommands::redirection));
+                        backend.scripts().newTable(config.conf()), ClusterCommands::redirection));
         this.state = port.state();
         backend.node().addPort(state);
         state.clientPort().requireLoginIf(

@@ -3,6 +3,7 @@ package org.bellwether.storage;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
@@ -38,7 +39,7 @@ public final class ReadAheadView implements View {
 
     @Override
     public @Nullable Bytes scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
-        boolean continues = from.equals(next) && prefix.equals(lastPrefix);
+        boolean continues = Objects.equals(from, next) && prefix.equals(lastPrefix);
         if (!continues) ahead.clear();
         lastPrefix = prefix;
         page.clear();

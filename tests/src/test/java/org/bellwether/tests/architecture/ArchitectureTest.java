@@ -340,17 +340,17 @@ class ArchitectureTest {
                     .outside(JDK, NETTY),
             respPart("resp.protocol").outside(NETTY),
             respPart("resp.statistics"),
-            respPart("resp.config").uses("memory", "frontend.security"),
+            respPart("resp.config").uses("archive.exporting", "memory", "frontend.security"),
             respPart("resp.session").uses("fields", "jobs")
-                    .uses("resp.config", "redis.dump", "archive.exporting")
+                    .uses("resp.config", "redis.dump", "archive.backups", "archive.exporting")
                     .uses("frontend.connections", "frontend.security", "memory", "request",
                             "resp.nodes", "resp.permissions", "resp.protocol", "resp.pubsub",
                             "resp.statistics")
-                    .outside(NETTY),
+                    .outside(NETTY, SLF4J),
             respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J, NETTY),
             respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
                     "resp.protocol", "frontend.security", "fields").outside(NETTY),
-            respPart("resp.permissions").uses("resp.statistics", "resp.pubsub",
+            respPart("resp.permissions").uses("resp.config", "resp.statistics", "resp.pubsub",
                     "frontend.security"),
             respPart("resp.connection").uses("jobs").uses("resp.session", "resp.config")
                     .uses("memory")
@@ -516,7 +516,7 @@ class ArchitectureTest {
                     .uses("server", "server.folder", "server.config", "frontend.tls",
                             "frontend.security", "text", "frontend", "etcd")
                     .outside(SLF4J),
-            cliPart("cli.standin")
+            cliPart("cli.standin").uses("archive.exporting", "resp.commands")
                     .uses("archive.importing", "archive.importing.files", "archive.resp",
                             "cli.moving", "cli.options", "cli.serve", "disk", "frontend.security",
                             "frontend.tls", "node.config", "redis.dump", "redis.rdb",

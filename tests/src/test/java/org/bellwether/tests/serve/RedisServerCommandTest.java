@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
 import org.bellwether.resp.NeedsRedis;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
@@ -89,6 +90,12 @@ class RedisServerCommandTest {
         client.functionLoad("#!lua name=app\nredis.register_function('f', function() end)");
         client.scriptFlush();
         client.slowlogGet();
+        client.configSet("maxmemory-policy", "volatile-lru");
+        for (var own : List.of("redeliver-auto", "allow-redis-conf"))
+            assertThrows(JedisDataException.class,
+                    () -> client.configSet(Map.of("timeout", "0", own, "no")));
+        // As in a cluster of an earlier release.
+        Typed.run(0, "config", "allow-redis-conf", "no", "--node", http);
         var refusal = assertThrows(JedisDataException.class,
                 () -> client.configSet("maxmemory-policy", "allkeys-lru"));
         assertTrue(String.valueOf(refusal.getMessage()).contains("`bell user add NAME --admin`"));
@@ -103,6 +110,46 @@ class RedisServerCommandTest {
         assertNeedsPassword(port, List.of("BELLWETHER_JOIN=" + http));
         assertNeedsPassword(port, List.of("BELLWETHER_LISTEN=127.0.0.1"));
         assertFalse(Files.exists(dir.resolve("n" + port + "/bellwether")));
+    }
+
+    @Test
+    void aNodeThatHadAPasswordOpensOnlyWithTheWaiver() throws IOException {
+        try (var node = start(port, List.of("REDIS_PASSWORD=" + PASSWORD))) {
+            node.awaitLine("serving");
+        }
+        assertNeedsPassword(port, List.of("REDIS_PASSWORD="));
+        assertNeedsPassword(port, List.of("BELLWETHER_IMAGE_SETTINGS=no"));
+        var ignored = List.of("BELLWETHER_IMAGE_SETTINGS=no", "REDIS_PASSWORD=" + PASSWORD);
+        for (var password : List.of("", "own")) {
+            try (var node = start(port, ignored, "--requirepass", password)) {
+                node.awaitLine("serving");
+            }
+        }
+        assertNeedsPassword(port, ignored);
+        try (var node = start(port, List.of(NO_PASSWORD)); var client = connect(node, port)) {
+            assertEquals("PONG", client.ping());
+        }
+    }
+
+    @Test
+    void optionsDisableCommands_andRaiseTheTimeOfScripts() throws IOException {
+        try (var node = start(port, List.of(), "--rename-command", "KEYS", "", "--rename-command",
+                "eval", "",
+                "--rename-command", "DEBUG", "", "--lua-time-limit", "30000");
+                var client = connect(node, port)) {
+            assertEquals(Map.of("lua-time-limit", "30000"), client.configGet("lua-time-limit"));
+            var refusal = assertThrows(JedisDataException.class, () -> client.keys("*"));
+            assertTrue(String.valueOf(refusal.getMessage()).startsWith("ERR unknown command"));
+            var script = client.scriptLoad("return redis.call(ARGV[1], '*')");
+            assertEquals(1L, client.evalsha(script, 0, "incr"));
+            assertThrows(JedisDataException.class, () -> client.evalsha(script, 0, "keys"));
+        }
+        for (int firstPort : List.of(port, port + 3)) {
+            try (var alone = start(firstPort, List.of(), "--min-replicas-to-write", "1")) {
+                assertEquals(Exit.USAGE, alone.awaitExit());
+                assertTrue(alone.text().contains("only with 3 voters"), alone::text);
+            }
+        }
     }
 
     /// The empty password is what Compose passes for an unset variable.

@@ -24,7 +24,7 @@ public final class RefusedWrites {
     public void add(String excess) {
         count++;
         lines.warn("refused a write from {} that exceeds a limit ({} since the start): {}."
-                + " Split the request, or see in docs/guarantees.md how to raise the limit",
+                + " Send less in one request; docs/guarantees.md lists the limits",
                 clients, count,
                 excess);
     }

@@ -342,7 +342,8 @@ final class AclCommands {
 
         SecuritySettings applyTo(SecuritySettings settings) {
             var server = request.session().server();
-            var user = new AclChange(server.commands(), settings, name).apply(rules, hashes);
+            var user = new AclChange(server.commands().complete(), settings, name).apply(rules,
+                    hashes);
             if (user.aclRules().isDetailed()
                     && !Capability.DETAILED_PERMISSIONS.isIn(server.store())) {
                 throw new IllegalArgumentException(

@@ -8,6 +8,8 @@ import org.bellwether.resp.cluster.ClusterCommands;
 import org.bellwether.resp.cluster.LeadershipCommands;
 import org.bellwether.resp.cluster.SentinelCommands;
 import org.bellwether.resp.cluster.WaitCommands;
+import org.bellwether.resp.config.RedisConf;
+import org.bellwether.resp.protocol.MissingCommands;
 import org.bellwether.resp.scripts.FunctionCommands;
 import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.scripts.ScriptCommands;
@@ -20,10 +22,10 @@ public final class AllCommands {
 
     /// Returns a table that belongs to no node.
     public static CommandTable<ServedCommand> table() {
-        return table(new NodeScripts(Limits.PROGRAM_TIME));
+        return table(new NodeScripts(Limits.PROGRAM_TIME), RedisConf.NONE);
     }
 
-    public static CommandTable<ServedCommand> table(NodeScripts scripts) {
+    public static CommandTable<ServedCommand> table(NodeScripts scripts, RedisConf conf) {
         return new CommandTable<>(Stream.of(
                 StoreCommands.rows(ServerCommands.subcommands()), SlowCommands.rows(),
                 ConnectionCommands.rows(), ClientCommands.rows(),
@@ -32,9 +34,22 @@ public final class AllCommands {
                 ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(scripts),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
-                ExportCommands.rows(scripts), ImportCommands.rows(), SaveCommands.rows(),
+                ExportCommands.rows(scripts), ImportCommands.rows(),
+                SaveCommands.rows(scripts, conf),
                 ScriptCommands.rows(scripts),
                 FunctionCommands.rows(scripts))
-                .flatMap(List::stream).toList());
+                .flatMap(List::stream)
+                .toList()).without(conf.disabledCommands());
+    }
+
+    /// Whether this is a command of Redis that a node can do without. Batches of `GET` bypass the
+    /// table.
+    ///
+    /// @param name in lower case
+    public static boolean canDisable(String name) {
+        return !name.equals("get") && !name.contains("|")
+                && (MissingCommands.adviceFor(name) != null
+                        || table().list().stream()
+                                .anyMatch(command -> command.name().equals(name)));
     }
 }

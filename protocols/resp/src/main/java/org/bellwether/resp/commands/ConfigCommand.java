@@ -46,7 +46,7 @@ final class ConfigCommand {
 
     /// The settings that give permissions to other users.
     private static final Set<Setting> GUARDS = Set.of(Setting.ALLOW_APP_CONFIG,
-            Setting.ALLOW_FLUSHDB);
+            Setting.ALLOW_FLUSHDB, Setting.ALLOW_REDIS_CONF);
     /// The defaults of Redis, by which `OBJECT ENCODING` answers.
     private static final Map<String, String> ENCODING_LIMITS = Map.of(
             "hash-max-listpack-entries", "512", "hash-max-listpack-value", "64",
@@ -94,12 +94,15 @@ final class ConfigCommand {
         all.put("busy-reply-threshold", Long.toString(scriptTime.toMillis()));
         all.put("cluster-enabled", server.config().cluster() ? "yes" : "no");
         all.put("databases", server.config().cluster() ? "1" : Integer.toString(Limits.DATABASES));
+        var dump = server.config().conf().dump();
+        if (dump != null) {
+            all.put("dbfilename", asBytes(String.valueOf(dump.path().getFileName())));
+            all.put("dir", asBytes(String.valueOf(dump.path().getParent())));
+        }
         all.put("lua-time-limit", Long.toString(scriptTime.toMillis()));
         all.put("maxclients", Integer.toString(server.clientPort().connectionsMax()));
-        for (var setting : Setting.values()) {
-            all.put(setting.word(),
-                    new String(server.node().settings().get(setting).getBytes(UTF_8), ISO_8859_1));
-        }
+        for (var setting : Setting.values())
+            all.put(setting.word(), asBytes(server.node().settings().get(setting)));
         all.put("latency-tracking", "yes");
         all.put("latency-tracking-info-percentiles", "50 99 99.9");
         all.put("port", Integer.toString(server.port()));
@@ -120,6 +123,11 @@ final class ConfigCommand {
                 all.put(name.replace("-listpack-", "-ziplist-"), all.get(name));
         }
         return all;
+    }
+
+    /// Returns one character for each byte of the text.
+    private static String asBytes(String text) {
+        return new String(text.getBytes(UTF_8), ISO_8859_1);
     }
 
     private void get(Session session, Arguments arguments, ReplyWriter out) {

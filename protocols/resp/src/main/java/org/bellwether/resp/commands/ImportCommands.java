@@ -86,7 +86,7 @@ final class ImportCommands {
     }
 
     private static Step stepOf(Session session, int database, Arguments words) {
-        var table = session.server().commands();
+        var table = session.server().commands().complete();
         var command = table.find(words);
         var refusal = table.refusal(command, words);
         if (command == null || refusal != null) throw new CommandError(String.valueOf(refusal));

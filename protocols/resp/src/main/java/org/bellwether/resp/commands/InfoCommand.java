@@ -267,16 +267,23 @@ final class InfoCommand {
     private void persistence() {
         // ioredis sends no commands until this is 0.
         line("loading", server.store().node().notReady() == null ? 0 : 1);
-        line("rdb_changes_since_last_save", 0);
+        var saves = server.node().saves();
+        line("rdb_changes_since_last_save", saves == null ? 0 : saves.unsavedChanges());
         var backups = BackupNote.of(server.store().settings());
-        line("rdb_bgsave_in_progress", backups != null && backups.isInProgress() ? 1 : 0);
-        line("rdb_last_save_time", SaveCommands.lastSaveSeconds(backups));
-        line("rdb_last_bgsave_status",
-                backups != null && backups.health(server.store()).isFailure()
-                        ? "err"
-                        : "ok");
+        // A recovered cluster does not follow the old schedule, so its saves do not depend on it.
+        if (saves != null && backups != null && !backups.belongsTo(server.store().cluster().id()))
+            backups = null;
+        boolean isSaving = (saves != null && saves.isInProgress())
+                || (backups != null && backups.isInProgress());
+        boolean hasFailed = (saves != null && saves.hasFailed())
+                || (backups != null && backups.health(server.store()).isFailure());
+        line("rdb_bgsave_in_progress", isSaving ? 1 : 0);
+        line("rdb_last_save_time", SaveCommands.lastSaveSeconds(server));
+        line("rdb_last_bgsave_status", hasFailed ? "err" : "ok");
         line("aof_enabled", 1);
         line("aof_rewrite_in_progress", 0);
+        if (saves != null)
+            line("aof_last_bgrewrite_status", saves.isRewriteRejected() ? "err" : "ok");
         line("aof_last_write_status", "ok");
     }
 

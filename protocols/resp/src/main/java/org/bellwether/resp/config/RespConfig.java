@@ -17,36 +17,42 @@ import org.jspecify.annotations.Nullable;
 /// @param roles    how the port describes the leader and the followers to its clients
 /// @param waivers  what the port does not demand of its clients
 public record RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster,
-        boolean flushes, Roles roles, Set<Waiver> waivers, NetworkReach reach) {
+        boolean flushes, Roles roles, Set<Waiver> waivers, NetworkReach reach, RedisConf conf) {
     /// The version that clients and scripts see when they check for features.
     public static final String REDIS_VERSION = "7.4.0";
     public static final RespConfig DEFAULT = new RespConfig(Consistency.LINEARIZABLE, null, false);
 
     /// Refuses `FLUSHALL` and `FLUSHDB`.
     public RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster) {
-        this(reads, password, cluster, false, Roles.DEFAULT, Set.of(), NetworkReach.DEFAULT);
+        this(reads, password, cluster, false, Roles.DEFAULT, Set.of(), NetworkReach.DEFAULT,
+                RedisConf.NONE);
     }
 
     public RespConfig withFlush() {
-        return new RespConfig(reads, password, cluster, true, roles, waivers, reach);
+        return new RespConfig(reads, password, cluster, true, roles, waivers, reach, conf);
     }
 
     public RespConfig withRoles(Roles newRoles) {
-        return new RespConfig(reads, password, cluster, flushes, newRoles, waivers, reach);
+        return new RespConfig(reads, password, cluster, flushes, newRoles, waivers, reach, conf);
     }
 
     public RespConfig withPassword(@Nullable PortPassword newPassword) {
-        return new RespConfig(reads, newPassword, cluster, flushes, roles, waivers, reach);
+        return new RespConfig(reads, newPassword, cluster, flushes, roles, waivers, reach, conf);
     }
 
     public RespConfig withReach(NetworkReach newReach) {
-        return new RespConfig(reads, password, cluster, flushes, roles, waivers, newReach);
+        return new RespConfig(reads, password, cluster, flushes, roles, waivers, newReach, conf);
+    }
+
+    public RespConfig withConf(RedisConf newConf) {
+        return new RespConfig(reads, password, cluster, flushes, roles, waivers, reach, newConf);
     }
 
     public RespConfig waiving(Waiver added) {
         var all = EnumSet.of(added);
         all.addAll(waivers);
-        return new RespConfig(reads, password, cluster, flushes, roles, Set.copyOf(all), reach);
+        return new RespConfig(reads, password, cluster, flushes, roles, Set.copyOf(all), reach,
+                conf);
     }
 
     public boolean waives(Waiver waiver) {

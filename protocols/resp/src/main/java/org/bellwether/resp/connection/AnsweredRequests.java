@@ -98,6 +98,9 @@ final class AnsweredRequests {
     }
 
     private void addToCommand(ReceivedRequest request, boolean hasFailed, long nowNanos) {
+        var saves = hasFailed ? node.saves() : null;
+        if (saves != null && request.session().auth().isAuthenticated())
+            saves.onErrorReply(request.arguments());
         var command = request.command();
         if (command == null) {
             var named = request.session().server().commands().find(request.arguments());

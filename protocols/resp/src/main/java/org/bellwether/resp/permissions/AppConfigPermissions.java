@@ -7,13 +7,35 @@ import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.CommandKind;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.redis.command.CommandSpec;
+import org.bellwether.redis.command.PlanContext;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.config.RedisConf;
 import org.jspecify.annotations.Nullable;
 
-/// The commands that [Setting#ALLOW_APP_CONFIG] opens to applications. No parameter holds a
-/// secret, but some name prefixes of keys, so the user needs all keys.
+/// The commands that [Setting#ALLOW_APP_CONFIG] and `requirepass` open to applications. No
+/// parameter holds a secret, but some name prefixes of keys, so the user needs all keys.
 final class AppConfigPermissions {
     private AppConfigPermissions() {}
+
+    /// Whether the client may run a command of administrators because it has Redis's password.
+    static boolean allowsRequirepass(CommandSpec spec, Access access, PlanContext context,
+            Arguments arguments) {
+        return context.usesRequirepass() && hasAllKeys(access) && switch (spec.name()) {
+            case "save", "bgsave" -> true;
+            case "config|set", "config|rewrite" -> context.settings().isOn(Setting.ALLOW_REDIS_CONF)
+                    && namesOnlyRedisSettings(arguments);
+            default -> false;
+        };
+    }
+
+    /// A parameter that is no setting cannot be changed anyway.
+    private static boolean namesOnlyRedisSettings(Arguments configSet) {
+        for (int i = 2; i < configSet.count(); i += 2) {
+            var setting = Setting.named(configSet.text(i));
+            if (setting != null && !RedisConf.SETTINGS.contains(setting)) return false;
+        }
+        return true;
+    }
 
     /// Whether the setting decides on this request.
     static boolean covers(CommandSpec spec, Access access, Arguments arguments) {

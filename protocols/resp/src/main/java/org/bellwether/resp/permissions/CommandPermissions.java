@@ -80,6 +80,8 @@ public record CommandPermissions(CommandSpec spec, AccessRequirement requirement
     public @Nullable Denial denialBeforeStart(Access access, PlanContext context,
             Arguments arguments) {
         boolean isAllowed = allowsCommand(access) || requirement.subscribesToSentinel(arguments);
+        if (!isAllowed && AppConfigPermissions.allowsRequirepass(spec, access, context, arguments))
+            return null;
         if (!isAllowed && AppConfigPermissions.covers(spec, access, arguments))
             return AppConfigPermissions.denial(spec, context.settings());
         if (!isAllowed && requirement == AccessRequirement.ADMIN)

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -25,6 +26,7 @@ import org.bellwether.jobs.PopTracker;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.memory.MemoryUse;
+import org.bellwether.resp.config.RedisConf;
 import org.bellwether.resp.nodes.AppliedRevisions;
 import org.bellwether.resp.nodes.NodeNotices;
 import org.bellwether.resp.nodes.NodeQueries;
@@ -65,6 +67,7 @@ public final class RespNode {
     /// Whether the local values wait for the end of an upgrade.
     private boolean awaitsUpgrade;
     private @Nullable Exports exports;
+    private @Nullable DumpSaves saves;
     private @Nullable PopTracker redelivery;
     private @Nullable MemoryAccount memory;
     private long dataPeakBytes;
@@ -172,8 +175,21 @@ public final class RespNode {
         return memory;
     }
 
+    /// Called after [#setExports].
     public void addPort(RespPortState port) {
         ports.add(port);
+        var dump = conf().dump();
+        if (saves == null && dump != null)
+            saves = new DumpSaves(dump, store, Objects.requireNonNull(exports), loop);
+    }
+
+    public RedisConf conf() {
+        return ports.isEmpty() ? RedisConf.NONE : ports.getFirst().config().conf();
+    }
+
+    /// Returns null unless the node runs as `bell redis-server`.
+    public @Nullable DumpSaves saves() {
+        return saves;
     }
 
     // Settings.

@@ -139,6 +139,11 @@ public final class Session implements CommandContext {
     }
 
     @Override
+    public boolean usesRequirepass() {
+        return server.node().saves() != null && auth.hasPortLogin() && !access().isAdmin();
+    }
+
+    @Override
     public Settings settings() {
         return server.node().settings();
     }

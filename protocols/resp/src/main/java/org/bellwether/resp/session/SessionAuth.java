@@ -71,6 +71,11 @@ public final class SessionAuth {
         usesOpenSentinel = true;
     }
 
+    /// Whether the client has the login that the password of its port gives.
+    boolean hasPortLogin() {
+        return login.equals(portLogin());
+    }
+
     public Login login() {
         return login;
     }

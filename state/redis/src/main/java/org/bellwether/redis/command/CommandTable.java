@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
@@ -17,6 +18,7 @@ public final class CommandTable<C extends CommandTable.Entry<C>> {
     private static final int QUOTED_BYTES_MAX = 128;
 
     private final CommandNames<C> commands;
+    private final CommandTable<C> complete;
 
     /// A command with its subcommands.
     public interface Entry<C extends Entry<C>> {
@@ -28,6 +30,27 @@ public final class CommandTable<C extends CommandTable.Entry<C>> {
 
     public CommandTable(List<C> rows) {
         commands = new CommandNames<>(rows);
+        complete = this;
+    }
+
+    private CommandTable(List<C> rows, CommandTable<C> complete) {
+        this.commands = new CommandNames<>(rows);
+        this.complete = complete;
+    }
+
+    /// Returns a table in which these commands are unknown.
+    public CommandTable<C> without(Set<String> names) {
+        return names
+                .isEmpty()
+                        ? this
+                        : new CommandTable<>(list().stream()
+                                .filter(each -> !names.contains(each.spec().name())).toList(),
+                                complete);
+    }
+
+    /// Returns the table from before [#without], for rules and data that all nodes share.
+    public CommandTable<C> complete() {
+        return complete;
     }
 
     public List<C> list() {

@@ -28,6 +28,12 @@ public interface PlanContext {
     /// Whether the client's port allows `FLUSHALL` and `FLUSHDB`.
     boolean allowsFlush();
 
+    /// Whether the client uses the `requirepass` of `bell redis-server`, which may be empty, and
+    /// is no administrator.
+    default boolean usesRequirepass() {
+        return false;
+    }
+
     /// Whether the cluster knows [Read.Inspect] and [Condition.Vacant].
     default boolean canInspect() {
         return false;

@@ -80,11 +80,14 @@ public final class RdbFileWriter {
         return omissions.getOrDefault(what, 0L);
     }
 
+    /// Redis ignores attributes that it does not know.
+    public void writeAttribute(String name, String value) {
+        out.writeByte(RdbFileReader.ATTRIBUTE);
+        Words.of(name, value).forEach(out::writeString);
+    }
+
     public void finish() {
-        omissions.forEach((what, count) -> {
-            out.writeByte(RdbFileReader.ATTRIBUTE);
-            Words.of(what.attribute(), count).forEach(out::writeString);
-        });
+        omissions.forEach((what, count) -> writeAttribute(what.attribute(), count.toString()));
         out.writeByte(RdbFileReader.END);
         out.writeChecksum();
         receiver.accept(out.take());

@@ -1,0 +1,33 @@
+package org.bellwether.archive.exporting;
+
+import java.io.IOException;
+import org.bellwether.api.Revision;
+import org.bellwether.redis.dump.RdbFileWriter;
+import org.bellwether.redis.dump.RdbOmission;
+
+/// The data of a node at one moment, for an RDB file. It is valid until its task returns.
+public final class RdbSnapshot {
+    private final Moment moment;
+
+    /// Runs on a thread of its own, and may block.
+    @FunctionalInterface
+    public interface Task {
+        void run(RdbSnapshot snapshot) throws IOException;
+    }
+
+    RdbSnapshot(Moment moment) {
+        this.moment = moment;
+    }
+
+    public Revision revision() {
+        return moment.keyspace().revision();
+    }
+
+    /// Writes all functions and keys, and does not finish the file.
+    public void writeTo(RdbFileWriter file) {
+        moment.functions().forEach(file::writeFunctions);
+        moment.forEach(file::writeKey);
+        file.omit(RdbOmission.LEASES, moment.catalog().side().leases());
+        file.omit(RdbOmission.KEPT_POPS, moment.catalog().kept().pops());
+    }
+}

@@ -1,0 +1,41 @@
+package org.bellwether.archive.exporting;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.bellwether.redis.dump.RdbFileWriter;
+import org.jspecify.annotations.Nullable;
+
+/// The first attribute of a [DumpFile]. It tells the file from one of Redis, and lets `LASTSAVE`
+/// give the same answer after a restart.
+///
+/// @param cluster         its ID
+/// @param backupIndex     the entry that the scheduled backup of this save must contain; 0 if none
+/// @param previousSeconds the reply to `LASTSAVE` until that backup is verified
+public record SaveMark(String cluster, long revision, long backupIndex, long previousSeconds) {
+    private static final String NAME = "bellwether-save";
+    private static final int HEAD_BYTES = 160;
+    /// The file's header, the attribute's code, and the name and the value after their lengths.
+    private static final Pattern HEAD = Pattern.compile("(?s).{11}" + NAME
+            + ".{1,2}<(\\S+) (\\d{1,18}) (\\d{1,18}) (\\d{1,18})>");
+
+    /// Returns null if the file is missing, or has no mark.
+    public static @Nullable SaveMark readFrom(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) return null;
+        try (var in = Files.newInputStream(file)) {
+            var head = HEAD.matcher(new String(in.readNBytes(HEAD_BYTES), ISO_8859_1));
+            if (!head.lookingAt()) return null;
+            return new SaveMark(head.group(1), Long.parseLong(head.group(2)),
+                    Long.parseLong(head.group(3)), Long.parseLong(head.group(4)));
+        }
+    }
+
+    /// @param file has only its header yet
+    public void writeTo(RdbFileWriter file) {
+        file.writeAttribute(NAME,
+                "<" + cluster + " " + revision + " " + backupIndex + " " + previousSeconds + ">");
+    }
+}

@@ -1,0 +1,202 @@
+package org.bellwether.tests.serve;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.disk.Folders;
+import org.bellwether.resp.NeedsRedis;
+import org.bellwether.testing.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/// Backup jobs that send `SAVE` or `BGSAVE` to `bell redis-server`, and copy `dump.rdb`.
+@Tag("integration")
+@NeedsRedis
+class SaveTest {
+    private static final String PASSWORD = "secret";
+
+    @TempDir
+    Path volume;
+    @TempDir
+    Path elsewhere;
+    private final int port = Ports.row(4);
+    private final String http = "127.0.0.1:" + (port + 1);
+
+    private BellProcess start() {
+        return BellProcess.startIn(
+                List.of("env", "BELLWETHER_HTTP=" + http,
+                        "BELLWETHER_PEER=127.0.0.1:" + (port + 2)),
+                "redis-server", "--dir", volume.toString(), "--bind", "127.0.0.1", "--port",
+                "" + port,
+                "--appendonly", "yes", "--requirepass", PASSWORD);
+    }
+
+    private Jedis connect(BellProcess node) {
+        node.awaitLine("serving");
+        var client = new Jedis("127.0.0.1", port, Await.TIMEOUT_MILLIS);
+        client.auth(PASSWORD);
+        return client;
+    }
+
+    private void inRedis(Path dir, String appendonly, Consumer<Jedis> task) {
+        try (var redis = BellProcess.startAs(List.of("redis-server"), "--bind", "127.0.0.1",
+                "--port",
+                "" + (port + 3), "--dir", dir.toString(), "--appendonly", appendonly, "--save",
+                "")) {
+            Await.until(redis::text, () -> redis.text().contains("Ready to accept"));
+            try (var client = new Jedis("127.0.0.1", port + 3, Await.TIMEOUT_MILLIS)) {
+                task.accept(client);
+            }
+        }
+    }
+
+    private Path dump() {
+        return volume.resolve("dump.rdb");
+    }
+
+    private void assertCopyHas(String order) throws IOException {
+        Files.copy(dump(), elsewhere.resolve("dump.rdb"), StandardCopyOption.REPLACE_EXISTING);
+        inRedis(elsewhere, "no", redis -> assertEquals(order, redis.get("order")));
+    }
+
+    private static void assertInfo(Jedis client, String line) {
+        var info = client.info("persistence");
+        assertTrue(info.contains(line + "\r\n"), info);
+    }
+
+    private void assertRefused(String reason) {
+        try (var node = start()) {
+            assertEquals(Exit.USAGE, node.awaitExit());
+            assertTrue(node.text().contains(reason), node::text);
+        }
+    }
+
+    @BeforeEach
+    void fillVolume() throws IOException {
+        inRedis(volume, "yes", redis -> {
+            redis.set("order", "old");
+            redis.save();
+        });
+        Files.setLastModifiedTime(dump(), FileTime.fromMillis(1_000_000));
+    }
+
+    @Test
+    void aCopyHasTheCurrentData_andTheWayBackStillWorks() throws IOException {
+        var original = Files.readAllBytes(dump());
+        long saved;
+        try (var node = start(); var client = connect(node)) {
+            Typed.run(0, "config", "allow-redis-conf", "no", "allow-app-config", "no", "--node",
+                    http);
+            assertEquals(1000, client.lastsave());
+            var pipeline = client.pipelined();
+            for (var order : List.of("first", "second", "new")) {
+                pipeline.set("order", order);
+                pipeline.sendCommand(Protocol.Command.BGSAVE, "SCHEDULE");
+            }
+            pipeline.sync();
+            Await.until("the save",
+                    () -> client.info("persistence").contains("bgsave_in_progress:0"));
+            saved = client.lastsave();
+            assertNotEquals(1000, saved);
+            assertEquals(saved, client.eval("return redis.call('lastsave')"));
+            assertCopyHas("new");
+            assertInfo(client, "rdb_changes_since_last_save:0");
+            assertInfo(client, "rdb_last_bgsave_status:ok");
+            assertThrows(JedisDataException.class, client::bgrewriteaof);
+            assertInfo(client, "aof_last_bgrewrite_status:err");
+            assertThrows(JedisDataException.class,
+                    () -> client.sendCommand(Protocol.Command.SAVE, "now"));
+            assertInfo(client, "rdb_last_bgsave_status:err");
+            client.set("order", "latest");
+        }
+        assertArrayEquals(original,
+                Files.readAllBytes(volume.resolve("bellwether.imported-1/dump.rdb")));
+
+        Files.writeString(volume.resolve("temp-bellwether.part"), "REDIS0010");
+        try (var node = start(); var client = connect(node)) {
+            assertEquals(saved, client.lastsave());
+            assertInfo(client, "rdb_changes_since_last_save:1");
+            assertInfo(client, "rdb_last_bgsave_status:err");
+        }
+        Typed.run(0, "back-to-redis", "--dir", volume.toString());
+        inRedis(volume, "yes", redis -> assertEquals("latest", redis.get("order")));
+    }
+
+    @Test
+    void aNewClusterImportsTheFile_andNeverAnOlderAof() throws IOException {
+        try (var node = start(); var client = connect(node)) {
+            assertEquals(Map.of("dir", volume.toString(), "dbfilename", "dump.rdb"),
+                    client.configGet("dir", "dbfilename"));
+            client.hset("session", "token", "t");
+            client.hexpire("session", 9000, "token");
+            client.set("order", "new");
+            client.save();
+            Files.copy(dump(), elsewhere.resolve("copy"));
+            client.flushDB();
+            client.save();
+        }
+        Files.move(elsewhere.resolve("copy"), dump(), StandardCopyOption.REPLACE_EXISTING);
+        assertRefused("have changed");
+
+        Folders.delete(volume.resolve("bellwether"));
+        Files.move(volume.resolve("bellwether.imported-1/appendonlydir"),
+                volume.resolve("appendonlydir"));
+        var time = Files.getLastModifiedTime(dump());
+        Files.setLastModifiedTime(dump(), FileTime.fromMillis(0));
+        assertRefused("either may have the latest data");
+
+        Files.setLastModifiedTime(dump(), time);
+        try (var node = start(); var client = connect(node)) {
+            assertEquals("new", client.get("order"));
+            assertTrue(client.httl("session", "token").getFirst() > 0);
+        }
+    }
+
+    @Test
+    void lastsaveWaitsForTheFile_andForTheScheduledBackup() throws IOException {
+        try (var node = start(); var client = connect(node)) {
+            client.set("order", "new");
+            var obstacle = Files.createFile(volume.resolve("bellwether.imported-1"));
+            assertThrows(JedisDataException.class, client::save);
+            assertInfo(client, "rdb_last_bgsave_status:err");
+            assertCopyHas("old");
+            Files.delete(obstacle);
+
+            var backups = Files.createDirectory(elsewhere.resolve("backups"));
+            Typed.run(0, "backups", "schedule", backups.toString(), "--node", http);
+            assertEquals(1000, client.lastsave());
+            var unmounted = Files.move(backups, elsewhere.resolve("unmounted"));
+            Files.createFile(backups);
+            client.save();
+            assertCopyHas("new");
+            Await.until("the failed backup",
+                    () -> client.info("persistence").contains("status:err"));
+            assertEquals(1000, client.lastsave());
+
+            Files.delete(backups);
+            Files.move(unmounted, backups);
+            client.bgsave();
+            Await.until("the backup", () -> client.lastsave() > 1000);
+        }
+    }
+}
