@@ -1,6 +1,5 @@
 package org.bellwether.raft;
 
-import java.util.Objects;
 import org.bellwether.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// hint that another node is about to lead makes it a little longer.
 final class Follower implements Role {
     private final Raft core;
+    private final ReadIndexRequests readRequests;
     private @Nullable NodeId leader;
     /// The target of a leadership transfer that has this node's vote, until it leads or its link closes.
     private @Nullable NodeId transferTarget;
@@ -22,14 +22,9 @@ final class Follower implements Role {
     /// An announcement of the commit index overtakes the appends that this node has postponed.
     private long announcedCommit;
 
-    /// One request for a read index is under way at a time; reads that arrive meanwhile share the
-    /// next one.
-    private long requestNumber;
-    private long requestTicket;
-    private int requestTicks;
-
     Follower(Raft core, @Nullable NodeId leader) {
         this.core = core;
+        this.readRequests = new ReadIndexRequests(core);
         this.leader = leader;
         core.suspicion.resetPunctuality();
         resetElectionTimer();
@@ -105,7 +100,7 @@ final class Follower implements Role {
             suspectsLeader = true;
             shortenElectionTimer();
         }
-        if (requestNumber > 0 && ++requestTicks >= core.config.heartbeatTicks()) sendReadRequest();
+        if (leader != null) readRequests.tick(leader);
         if (--electionTicksLeft > 0) return;
         if (!core.mayCampaign()) {
             resetElectionTimer();
@@ -153,7 +148,10 @@ final class Follower implements Role {
                 if (core.mayCampaign())
                     core.campaign(Message.VoteKind.TRANSFER);
             }
-            case Message.ReadReply reply -> readIndexReceived(reply);
+            case Message.ReadReply reply -> {
+                readRequests.received(reply);
+                readArrived();
+            }
             case Message.ReadRequest request -> core.out.send(from,
                     new Message.ReadReply(core.term(), request.ticket(), null));
             // Late replies to an earlier campaign or leadership of this node.
@@ -167,7 +165,7 @@ final class Follower implements Role {
         if (leader == null) {
             leader = from;
             transferTarget = null;
-            if (core.pendingReads.hasUnconfirmed()) requestReadIndex();
+            readArrived();
         } else if (!leader.equals(from)) {
             throw new IllegalStateException("two leaders in term " + core.term() + ": " + leader
                     + " and " + from);
@@ -225,33 +223,6 @@ final class Follower implements Role {
 
     @Override
     public void readArrived() {
-        if (requestNumber == 0 && core.pendingReads.hasUnconfirmed()) requestReadIndex();
-    }
-
-    private void requestReadIndex() {
-        requestNumber = 0;
-        if (leader == null || !core.pendingReads.hasUnconfirmed()) return;
-        // Each request has a new number, so a reply to an older request cannot pass for a reply to
-        // this one.
-        requestNumber = core.nextReadRequest();
-        requestTicket = core.pendingReads.newest();
-        sendReadRequest();
-    }
-
-    /// The message may be lost, or the round trip may take longer than the repeat interval. So all
-    /// copies have the same number, and a reply to any of them counts.
-    private void sendReadRequest() {
-        requestTicks = 0;
-        core.out.send(Objects.requireNonNull(leader),
-                new Message.ReadRequest(core.term(), requestNumber));
-    }
-
-    private void readIndexReceived(Message.ReadReply reply) {
-        var index = reply.index();
-        if (reply.ticket() != requestNumber || index == null) return;
-        core.pendingReads.confirm(requestTicket, index);
-        core.commitThrough(Math.min(index, core.matchedThrough()));
-        requestNumber = 0;
-        readArrived();
+        if (leader != null) readRequests.sendTo(leader);
     }
 }

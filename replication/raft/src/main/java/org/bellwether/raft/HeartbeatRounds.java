@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The heartbeats of a leader, in numbered rounds. A round that a majority has answered proves that
 /// this node led when the round *started*, so it confirms the reads that arrived before (Raft §8).
 ///
-/// One round for reads is under way at a time, but a timed heartbeat never waits.
+/// Rounds overlap, so that a read does not wait for the round trip of another.
 final class HeartbeatRounds {
     private final Raft core;
     private final Map<NodeId, Progress> followers;
@@ -26,6 +26,8 @@ final class HeartbeatRounds {
     private @Nullable List<Progress> readVoters;
     /// Whether the latest round has asked only these voters.
     private boolean isPartial;
+    /// A round that had to ask the remaining voters. Its replies show the fastest ones.
+    private long widenedRound;
 
     /// A read that waits for a round, and then needs the log applied up to `index`.
     ///
@@ -43,7 +45,7 @@ final class HeartbeatRounds {
     }
 
     void tick() {
-        if (latest == latestAtTick) askRemainingVoters();
+        if (confirmed < latestAtTick) askRemainingVoters();
         latestAtTick = latest;
     }
 
@@ -86,7 +88,7 @@ final class HeartbeatRounds {
     /// a majority needs, and those that answered fastest. If they do not answer within a tick or
     /// two, it asks the others as well.
     private void startForReads() {
-        if (confirmed < latest) return;
+        if (latest - confirmed >= PendingReads.OPEN_PROOFS_MAX) return;
         latest++;
         isPartial = true;
         if (readVoters == null) readVoters = fastestVoters();
@@ -113,7 +115,7 @@ final class HeartbeatRounds {
             boolean asked = readVoters != null && readVoters.contains(follower);
             if (!asked && core.electorate().isVoter(follower.peer)) send(follower);
         }
-        readVoters = null;
+        if (widenedRound <= confirmed) widenedRound = latest;
     }
 
     /// Confirms the reads that waited for a round that a majority has answered by now.
@@ -121,6 +123,7 @@ final class HeartbeatRounds {
         long answered = core.electorate().majorityOf(
                 id -> id.equals(core.self) ? latest : follower(id).echoedRound);
         if (answered <= confirmed) return;
+        if (confirmed < widenedRound && answered >= widenedRound) chooseVotersAgain();
         confirmed = answered;
         while (!waitingReads.isEmpty() && waitingReads.peekFirst().round <= answered) {
             var read = waitingReads.removeFirst();
@@ -131,7 +134,7 @@ final class HeartbeatRounds {
                         new Message.ReadReply(core.term(), read.ticket, read.index));
             }
         }
-        if (!waitingReads.isEmpty()) startForReads();
+        if (!waitingReads.isEmpty() && waitingReads.getLast().round > latest) startForReads();
     }
 
     /// The latest round that gives the leader a lease. A reply counts only if its sender has synced

@@ -10,6 +10,10 @@ import java.util.Deque;
 /// leader that proved, after the read arrived, that it still led. A read is *released* when that
 /// entry is applied.
 final class PendingReads {
+    /// So many rounds of heartbeats, or requests for a read index, can be under way. Further reads
+    /// share the next one.
+    static final int OPEN_PROOFS_MAX = 32;
+
     private long newest;
     private long confirmedThrough;
     private final Deque<Confirmed> confirmed = new ArrayDeque<>();

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Raft §8, thesis §6.4: linearizable reads by read index, on the leader and on replicas.
 class ReadsTest {
@@ -89,9 +91,7 @@ class ReadsTest {
         leader.read();
         long late = leader.read();
         cores.settle(packet -> packet.to() != leader);
-        var echoes = List.copyOf(cores.wire);
-        cores.wire.clear();
-        echoes.forEach(cores::deliver);
+        cores.deliver(takePacket(leader, Message.HeartbeatReply.class));
         assertFalse(leader.mayServe(late));
         cores.settle();
         assertTrue(leader.mayServe(late));
@@ -206,19 +206,57 @@ class ReadsTest {
     }
 
     @Test
-    void readsOnAReplicaShareRequests() {
+    void replyConfirmsOnlyTheReadsBeforeItsRequest() {
         leader();
         var replica = cores.n(2);
         long first = replica.read();
         long second = replica.read();
         long third = replica.read();
-        assertEquals(1, cores.wire.stream()
+        assertEquals(3, cores.wire.stream()
                 .filter(packet -> packet.message() instanceof Message.ReadRequest).count());
         while (!replica.mayServe(first))
             assertTrue(cores.deliverFirst(_ -> true));
         assertFalse(replica.mayServe(second), "it arrived after the request was sent");
         cores.settle();
         assertTrue(replica.mayServe(third));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void readsBeyondTheLimitShareAProof_andALaterProofReplacesLostOnes(int node) {
+        leader();
+        long last = 0;
+        for (int i = 0; i < 2 * PendingReads.OPEN_PROOFS_MAX; i++)
+            last = cores.n(node).read();
+        assertEquals(PendingReads.OPEN_PROOFS_MAX, cores.wire.size());
+        cores.wire.subList(0, cores.wire.size() - 1).clear();
+
+        cores.settle();
+
+        assertTrue(cores.n(node).mayServe(last));
+    }
+
+    @Test
+    void steadyReadsDoNotHideASilentVoter() {
+        var leader = leader();
+        while (cores.wire.stream()
+                .noneMatch(packet -> packet.message() instanceof Message.Heartbeat))
+            leader.tick();
+        cores.settle();
+        long first = leader.read();
+        var silent = cores.wire.removeFirst().to();
+        cores.lose(packet -> packet.to().equals(silent));
+        for (int tick = 0; tick < 2; tick++) {
+            leader.read();
+            leader.tick();
+        }
+        leader.read();
+        cores.settle();
+        assertTrue(leader.mayServe(first));
+
+        long next = leader.read();
+        cores.settle();
+        assertTrue(leader.mayServe(next), "later rounds ask the voter that has answered");
     }
 
     @Test
@@ -279,8 +317,8 @@ class ReadsTest {
         long read = replica.read();
         for (int i = 0; i < 3 * Cores.CONFIG.heartbeatTicks(); i++)
             replica.tick();
-        long later = replica.read();
         cores.settle(packet -> !(packet.message() instanceof Message.ReadReply));
+        long later = replica.read();
         cores.deliver(takePacket(replica, Message.ReadReply.class));
         assertTrue(replica.mayServe(read));
         // The other copies of the request were sent before it.

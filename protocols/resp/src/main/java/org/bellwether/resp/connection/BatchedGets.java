@@ -9,6 +9,9 @@ final class BatchedGets {
     private static final int UNSENT_BYTES_MAX = 16 * 1024;
     /// A client whose reads did not suit a batch probably sends more of that kind.
     private static final int BATCHES_SKIPPED = 64;
+    /// The threads of a client can share a connection. In batches, their reads would wait for each
+    /// other's round trips.
+    private static final int BATCHES_SKIPPED_IF_SHARED = 4096;
 
     private final ConnectionParts parts;
     private final ConnectionStore store;
@@ -29,6 +32,7 @@ final class BatchedGets {
 
     /// Returns false if the connection must read the requests as usual.
     boolean join(GetBatches batches, ReceivedBytes gets) {
+        if (reader.isBatched()) batchesToSkip = BATCHES_SKIPPED_IF_SHARED;
         if (batchesToSkip > 0) {
             batchesToSkip--;
             return false;
