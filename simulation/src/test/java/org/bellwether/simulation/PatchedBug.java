@@ -13,6 +13,12 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
 
     static final List<PatchedBug> ALL = List.of(
             new PatchedBug(
+                    bug("reply confirms a later read", RoundTripScenarios.WRITE_BETWEEN_READS,
+                            "is not linearizable|stale"),
+                    Path.of("../replication/raft/src/main/java/org/bellwether/raft",
+                            "ReadIndexRequests.java"),
+                    "confirm(answered.ticket,", "confirm(core.pendingReads.newest(),"),
+            new PatchedBug(
                     bug("request starts behind a sequence",
                             ForwardingScenarios.INTERRUPTED_SEQUENCES, PlantedBug.OUT_OF_ORDER),
                     ORDER, "return joins(group,", "return awaitsSequence() || joins(group,"),

@@ -13,6 +13,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
+import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.requests.Deadlines;
@@ -110,5 +111,10 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     public void awaitCaughtUp(Duration timeout, Consumer<Outcome> reply) {
         store.get().awaitCaughtUp(Consistency.LINEARIZABLE, timeout,
                 PatientCaller.of(timeout.toNanos(), reply));
+    }
+
+    @Override
+    public @Nullable CommandScope inspectExecuted(int database) {
+        return writes.inspect(database);
     }
 }

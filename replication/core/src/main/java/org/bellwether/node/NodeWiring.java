@@ -13,9 +13,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.ProgramRunner;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.log.Recovered;
-import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
@@ -169,7 +167,7 @@ final class NodeWiring {
                 replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), cycles,
                 replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
-                queues, cycles::mayPassWaits));
+                queues, cycles::waits));
         this.largeValues = new LargeValueWrites(limits, loop, platform.random(), local,
                 cycles::store,
                 writes);
@@ -277,9 +275,9 @@ final class NodeWiring {
             return waits.countFor(key);
         }
 
-        /// The blocking pops of a pipeline run as writes, but must not overtake waiting calls.
-        boolean mayPassWaits(WaitingCall pop, OpenEntry entry) {
-            return waits.mayPass(pop, entry);
+        /// A push wakes waiting calls, whose pops are writes.
+        Waits waits() {
+            return waits;
         }
 
         /// Downtime must not count against a TTL that such an entry sets.

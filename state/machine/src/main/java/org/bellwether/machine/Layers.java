@@ -74,6 +74,10 @@ public final class Layers implements RowReader, HiddenChanges {
         return oldest.metadata().hasStateOf(tables.metadata());
     }
 
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
     public void clear() {
         rows.clear();
         entries.clear();

@@ -547,6 +547,14 @@ public final class Machine implements ChangeFeed {
         return runner(TurnBudget.unlimited()).scope(applied, database, new Work(Long.MAX_VALUE));
     }
 
+    /// Like [#inspect(int)], for the state at the end of the leader's log.
+    public CommandScope inspect(Layers layers, int database) {
+        if (layers.isEmpty()) return inspect(database);
+        var rows = ChangedKeyspace.forDryRun(layers, layers.catalog(),
+                layers.catalog().expiryClocks(layers.metadata().stamp()));
+        return runner(TurnBudget.unlimited()).scope(rows, database, new Work(Long.MAX_VALUE));
+    }
+
     /// Like [#inspect(int)], for a view. The scope may block, and any thread can use it.
     public CommandScope inspect(ViewKeyspace view, int database) {
         return runner(TurnBudget.unlimited()).scope(view, database, new Work(Long.MAX_VALUE));

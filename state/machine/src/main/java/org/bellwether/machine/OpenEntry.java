@@ -4,6 +4,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -206,6 +207,19 @@ public final class OpenEntry {
     public CommandScope inspect(int database) {
         host.budget().renew();
         return readCalls.scope(keyspace, database, new Work(Long.MAX_VALUE));
+    }
+
+    /// Like [#inspect], for a caller that limits its own time.
+    public CommandScope inspectWithoutBudget(int database) {
+        var scope = inspect(database);
+        host.budget().suspend();
+        return scope;
+    }
+
+    /// Passes on the changes since the last call, if the machine had a follower when this entry was
+    /// opened. They are not committed, and some may have been taken back.
+    public void previewChanges(ChangeFeed.Follower follower) {
+        keyspace.notifier().preview(follower);
     }
 
     /// Runs the commands of one write at one revision, so that no watcher sees a part of it.

@@ -222,7 +222,7 @@ class ArchitectureTest {
                     .uses("api", "machine", "machine.keyspace", "machine.rows", "node.context",
                             "node.requests", "raft", "request", "transport")
                     .outside(JDK),
-            module("node.writes")
+            module("node.writes").uses("machine.scope")
                     .uses("api", "fields", "log", "machine", "machine.call", "machine.keyspace",
                             "machine.rows", "machine.tree", "machine.views", "memory",
                             "node.background", "node.config", "node.context", "node.eviction",
@@ -232,7 +232,7 @@ class ArchitectureTest {
             module("node.shutdown")
                     .uses("api", "node.context", "node.loop", "node.writes", "raft")
                     .outside(JDK),
-            module("node.waits")
+            module("node.waits").uses("node.writes")
                     .uses("api", "fields", "jobs", "machine", "machine.call", "machine.rows",
                             "machine.scope", "machine.tree", "node.config", "node.loop",
                             "node.requests", "request", "storage", "transport")
@@ -248,7 +248,7 @@ class ArchitectureTest {
                             "memory", "node.background", "node.context", "node.loop", "raft",
                             "request", "storage", "transport")
                     .outside(JDK, SLF4J),
-            module("node").uses("node.integrity")
+            module("node").uses("machine.scope").uses("node.integrity")
                     .uses("api", "log", "machine", "machine.history", "machine.keyspace",
                             "machine.rows", "machine.tree", "memory", "node.background",
                             "node.checksums", "node.config", "node.context", "node.eviction",

@@ -46,6 +46,10 @@ final class KeyIndex<V> implements ChangeFeed.Follower {
         if (databases.get(database).remove(key) != null && --size == 0) feed.unfollow(this);
     }
 
+    boolean isEmpty() {
+        return size == 0;
+    }
+
     void close() {
         feed.unfollow(this);
     }

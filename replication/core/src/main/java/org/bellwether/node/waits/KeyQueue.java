@@ -16,6 +16,8 @@ final class KeyQueue {
     final TreeSet<QueuedCall> offered = new TreeSet<>(BY_OFFER);
     /// Elements that the offered and the running calls may take.
     long reserved;
+    /// The part of them whose pops are executed, and not applied yet.
+    long popped;
     /// The calls that name this source, in any state.
     int users;
 

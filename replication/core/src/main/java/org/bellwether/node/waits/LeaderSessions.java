@@ -11,6 +11,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.rows.Location;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;
@@ -56,6 +57,19 @@ final class LeaderSessions {
 
     boolean mayPass(WaitingCall call, OpenEntry entry) {
         return isServing && queues.mayPass(call, entry);
+    }
+
+    /// See [WaitQueues#onChanged].
+    boolean onChanged(OpenEntry entry) {
+        return queues.onChanged(entry);
+    }
+
+    void onPopped(RequestId.BlockedPop pop) {
+        var session = sessions.get(pop.node());
+        var call = session != null && session.id == pop.session()
+                ? session.calls.get(pop.call())
+                : null;
+        if (call != null) queues.onPopped(call);
     }
 
     void received(NodeId from, PeerMessage.WaitRequests message) {

@@ -66,6 +66,8 @@ final class QueuedCall implements Comparable<QueuedCall> {
     /// Null unless the call is offered, accepted or running.
     @Nullable
     Reservation reservation;
+    /// Whether its reservation counts in [KeyQueue#popped].
+    boolean hasPopped;
     /// The version of the security settings at the time of the offer.
     long securityVersion;
     long offeredTick;

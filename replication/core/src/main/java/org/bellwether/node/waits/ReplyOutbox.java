@@ -49,6 +49,16 @@ final class ReplyOutbox {
         return new WaitReply.Removed(id, new Outcome.NotLeader(null));
     }
 
+    /// Whether a [#flush] would only make offers to this node. Other replies can answer a client.
+    boolean hasOnlyOffersFor(NodeId node) {
+        for (var each : replies.entrySet()) {
+            if (!each.getKey().node.equals(node)) continue;
+            for (var reply : each.getValue())
+                if (!(reply instanceof WaitReply.Offer)) return false;
+        }
+        return true;
+    }
+
     void flush() {
         if (replies.isEmpty()) return;
         var leaving = replies;

@@ -9,6 +9,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
+import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.transport.PeerMessage;
@@ -55,4 +56,10 @@ public interface WaitHost {
 
     /// Replies when this node has applied all that a linearizable read must see.
     void awaitCaughtUp(Duration timeout, Consumer<Outcome> reply);
+
+    /// Returns a scope to look at collections after the writes that this leader has executed; null
+    /// if their commit is late, or the leader executes nothing ahead of its tables.
+    default @Nullable CommandScope inspectExecuted(int database) {
+        return null;
+    }
 }

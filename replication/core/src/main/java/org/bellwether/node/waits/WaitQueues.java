@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
 /// So many calls share a round trip and a log entry, and the oldest still gets the first element. A
 /// call that finds nothing after all returns to its place.
 ///
+/// Elements count from the moment when their push is executed, until their pop is. So an offer does
+/// not wait for a commit. While commits are late, only applied elements count, because a worker
+/// whose pop is stuck in the log may give up and leave.
+///
 /// The queues only decide when a call is tried. The log decides its result, as for any other write.
 ///
 /// Only a call's own node knows its user, and ends the call when that user loses the permission. So
@@ -86,6 +90,27 @@ final class WaitQueues {
         if (!queue.waiting.isEmpty() && changed.add(queue)) turn.schedule();
     }
 
+    /// @return whether calls may get offers
+    boolean onChanged(OpenEntry entry) {
+        if (!index.isEmpty()) entry.previewChanges(index);
+        return !changed.isEmpty();
+    }
+
+    /// Not called for a pop that has found nothing, so the next element is still reserved for it.
+    void onPopped(QueuedCall call) {
+        if (call.state() != State.RUNNING || call.hasPopped) return;
+        call.hasPopped = true;
+        call.reservation().queue().popped += call.count;
+    }
+
+    /// Counts the elements of a queue, including those that are reserved.
+    private long stockOf(KeyQueue queue) {
+        var executed = host.inspectExecuted(queue.source.database());
+        if (executed == null) return supply.count(queue.source);
+        return Math.min(supply.count(queue.source, executed), Long.MAX_VALUE - queue.popped)
+                + queue.popped;
+    }
+
     int countFor(Location key) {
         var ofKey = index.get(key.database(), key.key());
         return ofKey == null ? 0 : ofKey.values().stream().mapToInt(queue -> queue.users).sum();
@@ -100,7 +125,8 @@ final class WaitQueues {
             var queue = ofKey == null ? null : ofKey.get(source);
             if (queue == null || (queue.waiting.isEmpty() && queue.reserved == 0)) continue;
             long count = supply.count(source, entry.inspect(source.database()));
-            if (count > 0 && (!queue.waiting.isEmpty() || count - queue.reserved < call.count()))
+            if (count > 0 && (!queue.waiting.isEmpty()
+                    || count - (queue.reserved - queue.popped) < call.count()))
                 return false;
         }
         return true;
@@ -176,6 +202,7 @@ final class WaitQueues {
 
     private void remove(KeyQueue queue) {
         checks.expectTotal(queue.reserved, "the elements reserved for no command", 0);
+        checks.expectTotal(queue.popped, "the elements popped by no command", 0);
         checks.expect(queue.waiting.isEmpty() && queue.offered.isEmpty(),
                 "a queue was removed with blocked commands in it");
         var source = queue.source;
@@ -193,6 +220,8 @@ final class WaitQueues {
         if (queue.offered.remove(call)) startable.add(queue);
         call.reservation = null;
         queue.reserved -= call.count;
+        if (call.hasPopped) queue.popped -= call.count;
+        call.hasPopped = false;
         servedBytes -= call.heldBytes;
         mark(queue);
         turn.schedule();
@@ -292,7 +321,7 @@ final class WaitQueues {
     /// @param last the youngest call that may get one; null for no such limit
     /// @return false if it had to stop early
     private boolean offerToOldest(KeyQueue queue, @Nullable QueuedCall last) {
-        long count = supply.count(queue.source);
+        long count = stockOf(queue);
         while (!queue.waiting.isEmpty() && queue.reserved < count) {
             var call = queue.waiting.first();
             if (last != null && call.compareTo(last) > 0) break;
@@ -356,7 +385,7 @@ final class WaitQueues {
     /// Whether a call takes nothing from older calls if it uses this key too.
     private boolean isFreeFor(QueuedCall call, KeyQueue queue) {
         return !queue.hasOlderThan(call)
-                && (queue.reserved == 0 || queue.reserved < supply.count(queue.source));
+                && (queue.reserved == 0 || queue.reserved < stockOf(queue));
     }
 
     // Writes.

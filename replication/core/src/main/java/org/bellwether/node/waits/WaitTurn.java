@@ -51,6 +51,15 @@ final class WaitTurn {
         usedNanos += loop.nanoTime() - beganNanos;
     }
 
+    /// Runs work for the executor of writes, which counts the time itself.
+    void runWithinWrites(Runnable early) {
+        long usedBefore = usedNanos;
+        usedNanos = 0;
+        beganNanos = loop.nanoTime();
+        early.run();
+        usedNanos = usedBefore;
+    }
+
     void countReply() {
         usedNanos += REPLY_NANOS;
     }

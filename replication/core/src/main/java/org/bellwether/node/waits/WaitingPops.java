@@ -187,9 +187,15 @@ final class WaitingPops {
                 var pop = current.unsent.removeFirst();
                 if (!pop.hasAccepted()) enter(pop, current);
             }
-            if (current.hasNews()) send.accept(current.leader.node(), current.takeMessage());
         }
+        sendNews();
         checks.work();
+    }
+
+    void sendNews() {
+        var current = session;
+        if (current != null && current.hasNews())
+            send.accept(current.leader.node(), current.takeMessage());
     }
 
     // Replies of the leader.

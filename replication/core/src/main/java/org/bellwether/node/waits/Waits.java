@@ -13,6 +13,8 @@ import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.node.requests.KnownLeader;
+import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.writes.WaitingCalls;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Implements [org.bellwether.api.KeyValueStore#await]. Each node keeps the calls of its own clients ([WaitingPops],
 /// [WaitingReads]), and the leader decides whose turn it is ([WaitQueues]). The leader's own calls take the same way as those of
 /// other nodes, without the network. Used on the loop only.
-public final class Waits {
+public final class Waits implements WaitingCalls {
     private final WaitParts parts;
     private final WaitTurn turn;
     private final WaitRegistry registry;
@@ -111,12 +113,37 @@ public final class Waits {
         return leading == null ? 0 : leading.countFor(key);
     }
 
-    /// Whether this leader may perform a blocking pop as the next write of the entry, because it
-    /// takes nothing from the calls that wait.
+    @Override
     public boolean mayPass(WaitingCall pop, OpenEntry entry) {
+        return leading != null && isOfThisTerm(leading) && leading.mayPass(pop, entry);
+    }
+
+    private boolean isOfThisTerm(LeaderSessions sessions) {
         var leader = parts.host().leader();
-        return leading != null && leader != null && leader.term() == leading.term
-                && leading.mayPass(pop, entry);
+        return leader != null && leader.term() == sessions.term;
+    }
+
+    @Override
+    public void onPopped(RequestId.BlockedPop pop) {
+        if (leading != null) leading.onPopped(pop);
+    }
+
+    @Override
+    public void onChanged(OpenEntry entry) {
+        if (leading != null) leading.onChanged(entry);
+    }
+
+    @Override
+    public void offerFrom(OpenEntry entry) {
+        var sessions = leading;
+        if (sessions == null || !sessions.onChanged(entry) || !isOfThisTerm(sessions)) return;
+        turn.runWithinWrites(() -> {
+            sessions.work();
+            if (!outbox.hasOnlyOffersFor(parts.self())) return;
+            outbox.flush();
+            pops.sendNews();
+            sessions.work();
+        });
     }
 
     /// Messages to this peer or from it may be lost.

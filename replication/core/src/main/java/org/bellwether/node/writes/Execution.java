@@ -1,8 +1,10 @@
 package org.bellwether.node.writes;
 
 import org.bellwether.api.NodeId;
+import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.transport.PeerMessage.Forward;
+import org.jspecify.annotations.Nullable;
 
 /// The work that a leader has done ahead of its storage: the layers of its entries, and the slow or
 /// large write that is under way. [WriteExecutor] does such work. The defaults describe a node that
@@ -18,6 +20,12 @@ interface Execution {
 
     default ExecutorState state() {
         return ExecutorState.Idle.IDLE;
+    }
+
+    /// Returns a scope to look at collections after all executed writes; null if these are
+    /// unknown, or their commit is late. It is valid until the next write.
+    default @Nullable CommandScope inspect(int database) {
+        return null;
     }
 
     /// Moves the writes under way back to the inbox, and releases their memory.

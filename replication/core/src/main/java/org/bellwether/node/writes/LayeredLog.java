@@ -7,9 +7,9 @@ import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.RowChanges;
-import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.eviction.Eviction;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;
@@ -24,32 +24,38 @@ final class LayeredLog {
     private final Machine machine;
     private final Storage storage;
     private final NodeContext context;
+    private final Loop loop;
     private final Layers layers;
     private final Eviction eviction;
     /// One for each layer.
     private final Deque<LayeredEntry> entries = new ArrayDeque<>();
     private long lastWithoutLayer;
 
-    private record LayeredEntry(long index, RowChanges rows) {
+    private record LayeredEntry(long index, RowChanges rows, long appendedNanos) {
         long bytesAfter(long before) {
             return rows.growth().bytesWithoutUploads() + (rows.deletesAll() ? 0 : before);
         }
     }
 
-    LayeredLog(LocalState state, NodeContext context, Raft raft, WriteSafeguards safeguards,
-            Eviction eviction) {
-        this.machine = state.machine();
-        this.storage = state.storage();
-        this.context = context;
-        this.layers = safeguards.firstLayers(machine, storage);
+    LayeredLog(WriteParts parts, Raft raft) {
+        this.machine = parts.machine();
+        this.storage = parts.storage();
+        this.context = parts.context();
+        this.loop = parts.loop();
+        this.layers = parts.safeguards().firstLayers(machine, storage);
         this.lastWithoutLayer = raft.last().index();
-        this.eviction = eviction;
+        this.eviction = parts.eviction();
         eviction.reset();
     }
 
     /// Whether the [#layers] are the state at the end of the log.
     boolean isComplete() {
         return storage.appliedIndex() >= lastWithoutLayer;
+    }
+
+    /// Returns for how long the oldest layer has waited for its commit; 0 if there is none.
+    long oldestAgeNanos() {
+        return entries.isEmpty() ? 0 : loop.nanoTime() - entries.getFirst().appendedNanos;
     }
 
     Layers layers() {
@@ -73,7 +79,7 @@ final class LayeredLog {
             lastWithoutLayer = index;
         } else {
             layers.add(layer);
-            entries.addLast(new LayeredEntry(index, layer.rows()));
+            entries.addLast(new LayeredEntry(index, layer.rows(), loop.nanoTime()));
         }
         eviction.appended(layer);
         context.handle(new Event.Propose(List.of(payload)));

@@ -114,7 +114,7 @@ final class SequenceExecutor {
 
     private boolean mayPassWaits(WaitingCall call, OpenEntry entry) {
         try {
-            return !call.call().signature().writes() || parts.mayPassWaits().test(call, entry);
+            return !call.call().signature().writes() || parts.waits().get().mayPass(call, entry);
         } catch (TurnOverException tooSlow) {
             return false;
         }

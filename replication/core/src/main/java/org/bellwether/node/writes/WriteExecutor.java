@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,6 +18,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteLimits;
+import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.memory.Reservation;
@@ -27,6 +29,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.TimeoutCheck;
 import org.bellwether.node.writes.ExecutorState.AppendingPieces;
 import org.bellwether.node.writes.ExecutorState.AwaitingMemory;
@@ -52,6 +55,7 @@ final class WriteExecutor implements EntryMaker, Execution {
     /// Decoding a larger command takes too long for the loop.
     static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
     private static final int TURN_PIECES_MAX = 4;
+    private static final long LATE_COMMIT_NANOS = Duration.ofMillis(100).toNanos();
     private static final Outcome KILLED = new Outcome.Refused(
             new Refusal.Rejected("ERR Script killed by user with SCRIPT KILL..."));
     private static final Outcome LATE = new Outcome.Overloaded(Busy.FULL,
@@ -79,6 +83,8 @@ final class WriteExecutor implements EntryMaker, Execution {
     private ExecutorState state = Idle.IDLE;
     /// Slow scripts come in series, as in a batch job. A try on the loop would be wasted for each.
     private boolean expectsSlowScript;
+    /// The open entry, while waiting calls look at it.
+    private @Nullable OpenEntry offering;
 
     WriteExecutor(WriteParts parts, WriteStages stages, LeaseTimers leases, Raft raft,
             LeaderTerm term) {
@@ -93,8 +99,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         this.loop = parts.loop();
         this.checks = parts.checks();
         this.thisLeader = Addressee.leaderOf(raft.term());
-        this.log = new LayeredLog(parts.state(), context, raft, parts.safeguards(),
-                parts.eviction());
+        this.log = new LayeredLog(parts, raft);
         this.space = new SpaceCheck(context, storage);
         this.receipts = new ReceiptWriter(parts.limits());
         this.sequences = new SequenceExecutor(parts, stages.appended, space,
@@ -181,6 +186,10 @@ final class WriteExecutor implements EntryMaker, Execution {
             isOver = nowNanos - began >= TURN_NANOS;
             if (isOver || entry.isFull() || receipts.isFull(executed)) break;
             if (taken.isEmpty()) taken = take(onlyForwarded);
+            if (taken.isEmpty()) {
+                offerFrom(entry);
+                taken = take(onlyForwarded);
+            }
         }
         stages.inbox.putFirst(taken);
         // A write that waits for memory gets its next turn when an entry is applied.
@@ -191,6 +200,24 @@ final class WriteExecutor implements EntryMaker, Execution {
         if (hasRoom && entry.isNeeded()) parts.queues().saveIn(entry);
         append(entry, executed);
         return !executed.isEmpty();
+    }
+
+    /// A pop follows its push in the log, so it cannot commit without it.
+    private void offerFrom(OpenEntry entry) {
+        offering = entry;
+        try {
+            parts.waits().get().offerFrom(entry);
+        } finally {
+            offering = null;
+        }
+    }
+
+    @Override
+    public @Nullable CommandScope inspect(int database) {
+        if (!isReady() || log.oldestAgeNanos() > LATE_COMMIT_NANOS) return null;
+        return offering == null
+                ? machine.inspect(log.layers(), database)
+                : offering.inspectWithoutBudget(database);
     }
 
     /// Takes the next few writes, and prefetches their rows.
@@ -290,6 +317,8 @@ final class WriteExecutor implements EntryMaker, Execution {
             return false;
         }
         if (outcome instanceof Outcome.Applied) parts.queues().onWrite(entry);
+        if (write.id instanceof RequestId.BlockedPop pop && entry.hasChanged())
+            parts.waits().get().onPopped(pop);
         // Such a refusal would count as accepted if it waited for its entry.
         boolean isNotAccepted = outcome instanceof Outcome.Overloaded
                 || write.ack == Ack.LEADER && outcome instanceof Outcome.Refused;
@@ -330,6 +359,7 @@ final class WriteExecutor implements EntryMaker, Execution {
             yieldLoop();
             return;
         }
+        if (finished.layer() != null) parts.waits().get().onChanged(entry);
         stages.appended.addNext(raft, executed.callers(), executed.outcomes(), entry.heldBytes());
         log.append(raft, MutationPayload.whole(finished.stamp(), finished.mutations(),
                 receipts.encode(executed, finished.bytes(), space.hasRoom())),

@@ -1,10 +1,8 @@
 package org.bellwether.node.writes;
 
-import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import org.bellwether.api.Limits;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.OpenEntry;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.EventLog;
@@ -22,13 +20,11 @@ import org.bellwether.storage.Storage;
 import org.bellwether.transport.Transport;
 
 /// The parts of the node with which the write path works.
-///
-/// @param mayPassWaits whether a blocking pop in this entry would take nothing from waiting calls
 public record WriteParts(NodeSettings settings, Platform platform, LocalState state,
         Transport transport, WriteOrder order, NodeContext context, EventLog events,
         ClusterMonitor cluster, Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
         SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy, Eviction eviction,
-        QueueMonitor queues, BiPredicate<WaitingCall, OpenEntry> mayPassWaits) {
+        QueueMonitor queues, Supplier<WaitingCalls> waits) {
     Limits limits() {
         return settings.limits();
     }

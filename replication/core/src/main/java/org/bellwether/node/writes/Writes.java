@@ -16,6 +16,7 @@ import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
+import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.leases.LeaseKeeper;
 import org.bellwether.node.membership.LeaderTerm;
@@ -273,6 +274,11 @@ public final class Writes {
     /// Appends or forwards the waiting writes. Called at the end of a turn.
     public void dispatch(Raft raft) {
         role.dispatch(raft);
+    }
+
+    /// See [Execution#inspect].
+    public @Nullable CommandScope inspect(int database) {
+        return role.execution().inspect(database);
     }
 
     /// Returns the maker of this node's entries. The node must lead.

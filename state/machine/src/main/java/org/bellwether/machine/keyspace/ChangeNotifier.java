@@ -33,6 +33,7 @@ public final class ChangeNotifier {
     private long valueBytes;
     private long keptBytes;
     private int evictedKeys;
+    private int previewed;
     private final List<Long> changedLeases = new ArrayList<>(0);
     private @Nullable HistoryWriter history;
 
@@ -170,6 +171,12 @@ public final class ChangeNotifier {
     /// Returns the number of changes and messages so far.
     public int size() {
         return notifications.size() + messages.size();
+    }
+
+    /// Sends the changes since the last call, before they are in the tables.
+    public void preview(ChangeFeed.Follower follower) {
+        while (previewed < notifications.size())
+            notifications.get(previewed++).sendTo(follower);
     }
 
     /// Sends one of the changes, or of the messages, which come after them.
