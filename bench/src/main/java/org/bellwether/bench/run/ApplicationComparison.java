@@ -3,6 +3,7 @@ package org.bellwether.bench.run;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Measures job libraries and a web process under one setup, on Bellwether and on Redis.
@@ -25,13 +26,34 @@ final class ApplicationComparison {
 
     static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
         var nodes = new BellNodes(launcher, options.home(), options.memoryLimit());
-        var ours = nodes.startDeployedWithoutTls("Bellwether");
+        page.put("applications",
+                compare(options, launcher, new Layout(nodes, redis -> redis, List.of())));
+    }
+
+    /// Each client uses the node of its own zone, or Redis's primary.
+    static void measureAcrossZones(RunOptions options, Launcher launcher, ResultPage page)
+            throws IOException {
+        var nodes = new BellNodes(launcher, options.home(), options.memoryLimit());
+        nodes.setRoundTrip(ZoneLoads.ROUND_TRIP);
+        page.put("zones", compare(options, launcher, new Layout(nodes,
+                redis -> ZoneLoads.reachFromAllZones(redis, launcher), ZoneLoads.ALL)));
+    }
+
+    /// @param nodes      not started yet
+    /// @param wayToRedis returns a Redis as the clients reach it
+    private record Layout(BellNodes nodes, UnaryOperator<ServerGroup> wayToRedis,
+            List<Load> extraLoads) {}
+
+    private static ResultTable compare(RunOptions options, Launcher launcher, Layout layout)
+            throws IOException {
+        var ours = layout.nodes.startDeployedWithoutTls("Bellwether");
         var peers = new Peers(launcher);
-        var always = peers.deployedRedisWithoutTls("Redis, `always`", "redis-server", "always");
-        var everysec = peers.deployedRedisWithoutTls("Redis, `everysec`", "redis-server",
-                "everysec");
+        var always = layout.wayToRedis
+                .apply(peers.deployedRedisWithoutTls("Redis, `always`", "redis-server", "always"));
+        var everysec = layout.wayToRedis.apply(
+                peers.deployedRedisWithoutTls("Redis, `everysec`", "redis-server", "everysec"));
         var systems = List.of(ours, always, everysec);
-        var loads = new ArrayList<Load>();
+        var loads = new ArrayList<>(layout.extraLoads);
         for (var library : LIBRARIES)
             loads.addAll(loadsOf(library, options, launcher, systems));
         if (NodeJsScript.canRun())
@@ -40,7 +62,7 @@ final class ApplicationComparison {
         var turns = new Turns();
         for (var servers : systems)
             turns.add(servers, loads, options.full());
-        turns.run(nodes);
+        turns.run(layout.nodes);
 
         var table = new ResultTable("application", "Bellwether /s", always.name(), everysec.name(),
                 "ratio to `always`", "to `everysec`");
@@ -54,7 +76,7 @@ final class ApplicationComparison {
             }
             table.add(cells);
         }
-        page.put("applications", table);
+        return table;
     }
 
     private static List<Load> loadsOf(JobLibrary library, RunOptions options, Launcher launcher,

@@ -50,11 +50,7 @@ final class BellNodes {
 
     /// Puts a delay between the nodes. Called before they start.
     void setRoundTrip(Duration time) {
-        advertisedPeer = launcher.newPorts();
-        var routes = IntStream.range(0, 3).mapToObj(i -> advertisedPeer + i + ":" + (peer + i));
-        var proxy = launcher.start(Peers.java(), DelayProxy.class.getName(), time.toMillis(),
-                routes.toList());
-        Polling.await("the proxy", START_MAX, () -> proxy.output().contains("ready"));
+        advertisedPeer = DelayProxy.start(launcher, time, List.of(peer, peer + 1, peer + 2));
     }
 
     /// Puts words before the command of each node that starts later, such as those of `env`.

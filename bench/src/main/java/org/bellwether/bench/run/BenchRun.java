@@ -88,7 +88,7 @@ public final class BenchRun {
             case SIZE -> SizeBench.measure(options, launcher, page);
             case IMPORT -> ImportBench.measure(options, launcher, page);
             case BACKLOG -> BacklogBench.measure(options, launcher, page);
-            case DISTANCE -> DistanceBench.measure(options, launcher, page);
+            case ZONES -> ApplicationComparison.measureAcrossZones(options, launcher, page);
             case FAILOVER -> FailoverBench.measure(options, launcher, page);
             case SLOWDISK -> new SlowDiskBench(launcher).measure(options, page);
             case START -> measureStart(options, launcher, page);

@@ -7,8 +7,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.stream.IntStream;
 
 /// Passes connections on loopback on to other ports, and delays their bytes in both directions, as
 /// a long line does. Up to 1,024 reads are on the way together in each direction.
@@ -27,6 +29,18 @@ public final class DelayProxy {
 
     private DelayProxy(Duration oneWay) {
         this.oneWay = oneWay;
+    }
+
+    /// Starts a proxy, and returns the first of its ports, which lead to the targets in their
+    /// order.
+    static int start(Launcher launcher, Duration roundTrip, List<Integer> targets) {
+        int port = launcher.newPorts();
+        var routes = IntStream.range(0, targets.size())
+                .mapToObj(i -> port + i + ":" + targets.get(i));
+        var proxy = launcher.start(Peers.java(), DelayProxy.class.getName(), roundTrip.toMillis(),
+                routes.toList());
+        Polling.await("the proxy", Duration.ofMinutes(1), () -> proxy.output().contains("ready"));
+        return port;
     }
 
     static void main(String[] args) throws IOException {

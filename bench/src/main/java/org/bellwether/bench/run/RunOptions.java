@@ -66,7 +66,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             .formatted(Part.names(List.of(Part.values())), CommitComparison.USUAL_LOADS);
 
     enum Part {
-        REDIS, SWEEP, JOBS, STEADY, WARMUP, CONNECT, IDLE, FAILOVER, SLOWDISK, START, DISTANCE, POSTGRES, RATIS, HTTP, GRPC, WATCH, SIZE, IMPORT, BACKLOG;
+        REDIS, SWEEP, JOBS, STEADY, WARMUP, CONNECT, IDLE, FAILOVER, SLOWDISK, START, ZONES, POSTGRES, RATIS, HTTP, GRPC, WATCH, SIZE, IMPORT, BACKLOG;
 
         /// Returns the value of `--only` for these parts.
         static String names(List<Part> parts) {
