@@ -71,6 +71,8 @@ ports:
 
 service:
   type: ClusterIP
+  # PreferClose sends clients to a ready node of their own zone, if there is one. It needs Kubernetes 1.31.
+  trafficDistribution: ""
   annotations: {}
 clusterDomain: cluster.local
 

@@ -25,6 +25,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- with .Values.service.trafficDistribution }}
+  trafficDistribution: {{ . }}
+  {{- end }}
   selector: {{- include "bellwether.selector" . | nindent 4 }}
   ports:
     {{- range $name, $port := $ports }}

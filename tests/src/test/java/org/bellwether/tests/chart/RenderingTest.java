@@ -115,6 +115,13 @@ class RenderingTest {
     }
 
     @Test
+    void clientsCanPreferTheirZone() {
+        assertFalse(HOST.run(TEMPLATE).contains("trafficDistribution"));
+        assertContains("  type: ClusterIP\n  trafficDistribution: PreferClose\n",
+                HOST.run(TEMPLATE + "--set service.trafficDistribution=PreferClose"));
+    }
+
+    @Test
     void aUserCanHaveASecondPassword() {
         assertContains("""
                     [user app]
