@@ -78,9 +78,9 @@ final class ServiceOptions {
             throw new Failure(Exit.USAGE, "cannot read " + FailureReason.of(failed));
         }
         throw new Failure(Exit.USAGE, """
-                this node had a password at its last start, but now requirepass or its variable \
-                is empty or missing. Set it again, or, to open all keys to clients without a \
-                password, set %s=yes""".formatted(ALLOW_EMPTY_PASSWORD));
+                requirepass or its variable is empty or missing, but this node had a password at \
+                its last start, or its record of that is corrupt. Set the password, or, to open \
+                all keys to clients without one, set %s=yes""".formatted(ALLOW_EMPTY_PASSWORD));
     }
 
     private RedisOptions merge(DirectiveReader command) throws IOException {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.folder.AtomicFile;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ignored the names of the [ImageSettings] that the node has never followed
 record StartRecord(RedisFiles files, List<String> ignored, PasswordSource password) {
     private static final int FILE_NAMES = 3;
+    private static final Pattern VARIABLE_OR_FILE = Pattern.compile("[A-Z0-9_]+|.*/.*");
 
     /// The origin of a node's password. `IMAGE_VARIABLE` is one of the [ImageSettings].
     enum PasswordSource {
@@ -59,19 +61,22 @@ record StartRecord(RedisFiles files, List<String> ignored, PasswordSource passwo
         var password = PasswordSource.NONE;
         for (var source : PasswordSource.values())
             if (ignored.remove(source.line())) password = source;
+        if (!ignored.stream().allMatch(VARIABLE_OR_FILE.asMatchPredicate()))
+            throw new CorruptException(file);
         return new StartRecord(
                 new RedisFiles(dir, lines.get(0), false, lines.get(1), lines.get(2), true), ignored,
                 password);
     }
 
-    /// Returns the source at the last start of a node; none if that is unknown.
+    /// Returns the source at the last start of a node; none if it has never been recorded.
     static PasswordSource lastPasswordIn(Path dir) throws IOException {
         try {
             var last = readIn(dir);
             boolean hasRun = hasNode(dir) || Files.exists(inNode(dir));
             return hasRun && last != null ? last.password : PasswordSource.NONE;
         } catch (CorruptException unknown) {
-            return PasswordSource.NONE;
+            // A bad disk must not open the node.
+            return PasswordSource.OPTION;
         }
     }
 

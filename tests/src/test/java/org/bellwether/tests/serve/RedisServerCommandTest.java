@@ -126,6 +126,12 @@ class RedisServerCommandTest {
             }
         }
         assertNeedsPassword(port, ignored);
+        var record = dir.resolve("n" + port + "/bellwether/redis-server.applied");
+        for (var corrupt : List.of(Files.readString(record).replace("password=", "passwore="),
+                "")) {
+            Files.writeString(record, corrupt);
+            assertNeedsPassword(port, List.of());
+        }
         try (var node = start(port, List.of(NO_PASSWORD)); var client = connect(node, port)) {
             assertEquals("PONG", client.ping());
         }
