@@ -123,7 +123,9 @@ final class HeartbeatRounds {
         long answered = core.electorate().majorityOf(
                 id -> id.equals(core.self) ? latest : follower(id).echoedRound);
         if (answered <= confirmed) return;
-        if (confirmed < widenedRound && answered >= widenedRound) chooseVotersAgain();
+        // The rounds after a widened one have asked only the slow voters.
+        boolean hasWidened = confirmed < widenedRound && answered >= widenedRound;
+        if (hasWidened) chooseVotersAgain();
         confirmed = answered;
         while (!waitingReads.isEmpty() && waitingReads.peekFirst().round <= answered) {
             var read = waitingReads.removeFirst();
@@ -134,7 +136,8 @@ final class HeartbeatRounds {
                         new Message.ReadReply(core.term(), read.ticket, read.index));
             }
         }
-        if (!waitingReads.isEmpty() && waitingReads.getLast().round > latest) startForReads();
+        if (!waitingReads.isEmpty() && (hasWidened || waitingReads.getLast().round > latest))
+            startForReads();
     }
 
     /// The latest round that gives the leader a lease. A reply counts only if its sender has synced
