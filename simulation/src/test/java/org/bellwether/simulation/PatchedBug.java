@@ -19,6 +19,12 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
                             "ReadIndexRequests.java"),
                     "confirm(answered.ticket,", "confirm(core.pendingReads.newest(),"),
             new PatchedBug(
+                    bug("pop joins a push without a quorum",
+                            RoundTripScenarios.PUSH_WITHOUT_QUORUM, "the job is lost"),
+                    Path.of("../replication/core/src/main/java/org/bellwether/node/writes",
+                            "WriteExecutor.java"),
+                    " || !raft.hearsMajority()", ""),
+            new PatchedBug(
                     bug("request starts behind a sequence",
                             ForwardingScenarios.INTERRUPTED_SEQUENCES, PlantedBug.OUT_OF_ORDER),
                     ORDER, "return joins(group,", "return awaitsSequence() || joins(group,"),

@@ -20,10 +20,13 @@ final class RoundTripScenarios {
 
     static final Scenario WRITE_BETWEEN_READS = scenario("write between two reads that overlap",
             RoundTripScenarios::writeBetweenReads);
-    static final List<Scenario> ALL = List.of(WRITE_BETWEEN_READS,
+    static final Scenario PUSH_WITHOUT_QUORUM = scenario("push while the quorum is silent",
+            RoundTripScenarios::pushWithoutQuorum);
+    static final List<Scenario> ALL = List.of(WRITE_BETWEEN_READS, PUSH_WITHOUT_QUORUM,
             scenario("reads behind reads", RoundTripScenarios::overlapReads),
             scenario("jobs for waiting workers", RoundTripScenarios::pushToWorkers),
             scenario("transaction that removes its own push", RoundTripScenarios::pushAndRemove),
+            scenario("reads on a shared connection", RoundTripScenarios::shareConnection),
             scenario("offer for a push that is lost", RoundTripScenarios::losePush));
 
     private RoundTripScenarios() {}
@@ -63,6 +66,37 @@ final class RoundTripScenarios {
             cluster.require(arrivesWithin(cluster, 1, client.send("GET key")),
                     "a read has waited for the round trip of another");
         }
+    }
+
+    /// The first two reads show that the connection is shared.
+    private static void shareConnection(ScriptedCluster cluster) {
+        var client = cluster.connect(distantLeader(cluster));
+        for (boolean isKnown : List.of(false, true)) {
+            client.sendAll("GET key");
+            cluster.pass(ROUND_TRIP / 8);
+            boolean isInTime = arrivesWithin(cluster, 1, client.send("EXISTS key"));
+            cluster.require(isInTime || !isKnown, "a read has waited for a batch of GETs");
+            cluster.pass(3 * ROUND_TRIP);
+        }
+    }
+
+    /// A pop that joined this push would commit after its worker has left.
+    private static void pushWithoutQuorum(ScriptedCluster cluster) {
+        ConnectionScenarios.replicaOf(cluster);
+        int leader = cluster.awaitLeader();
+        var worker = cluster.connect(leader);
+        worker.sendAll("BRPOP list 0");
+        cluster.pass(ROUND_TRIP);
+        cluster.drop((_, to, _) -> to == leader);
+        cluster.pass(World.SECOND / 4);
+        var pushed = cluster.connect(leader).send("LPUSH list job");
+        cluster.pass(ROUND_TRIP);
+        worker.reset();
+        cluster.pass(ROUND_TRIP);
+        cluster.heal();
+        cluster.expect("the push succeeds", cluster.await(pushed).toString().equals(":1"));
+        cluster.pass(World.SECOND);
+        cluster.require(cluster.call(leader, "LLEN list").equals("1"), "the job is lost");
     }
 
     private static void pushToWorkers(ScriptedCluster cluster) {

@@ -223,6 +223,11 @@ final class Leader implements Role {
                 && through >= core.log.base().index();
     }
 
+    boolean hearsMajority() {
+        int ticks = 2 * core.config.heartbeatTicks();
+        return core.electorate().isMajority(id -> id.equals(core.self) || isHeardWithin(ticks, id));
+    }
+
     private boolean isHeard(NodeId peer) {
         return isHeardWithin(core.config.electionTicksMin(), peer);
     }

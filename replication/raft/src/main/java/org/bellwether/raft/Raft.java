@@ -599,6 +599,11 @@ public class Raft {
         return role instanceof Leader leader ? leader.report(peer) : null;
     }
 
+    /// Whether this node leads, and a majority has answered within two heartbeat intervals.
+    public boolean hearsMajority() {
+        return role instanceof Leader leader && leader.hearsMajority();
+    }
+
     /// Returns the size of the entries that are in memory.
     public long windowBytes() {
         return log.windowBytes();

@@ -31,8 +31,9 @@ final class BatchedGets {
     }
 
     /// Returns false if the connection must read the requests as usual.
-    boolean join(GetBatches batches, ReceivedBytes gets) {
+    boolean join(GetBatches batches, ReceivedBytes bytes) {
         if (reader.isBatched()) batchesToSkip = BATCHES_SKIPPED_IF_SHARED;
+        if (!bytes.hasOnlyGets()) return false;
         if (batchesToSkip > 0) {
             batchesToSkip--;
             return false;
@@ -40,8 +41,8 @@ final class BatchedGets {
         boolean isIdle = !parts.life().isEnding() && flow.isIdle()
                 && parts.output().unsentBytes() < UNSENT_BYTES_MAX
                 && parts.output().channel().isWritable();
-        if (!isIdle || !batches.add(this, gets, parts.input().lastReadNanos())) return false;
-        reader.beginBatch(gets);
+        if (!isIdle || !batches.add(this, bytes, parts.input().lastReadNanos())) return false;
+        reader.beginBatch(bytes);
         return true;
     }
 

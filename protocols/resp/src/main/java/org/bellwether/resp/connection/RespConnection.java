@@ -91,7 +91,7 @@ final class RespConnection implements SessionConnection {
         totals.receivedBytes += bytes.bytes().readableBytes();
         parts.input().restartSilence();
         if (life.isEnding()) parts.pops().onRequestDropped();
-        if (bytes.hasOnlyGets() && batched.join(port.getBatches, bytes)) return;
+        if (batched.join(port.getBatches, bytes)) return;
         parts.turn().limit().begin(parts.input().lastReadNanos());
         if (pending.isEmpty()) store.onIdle();
         reader.read(bytes);

@@ -58,7 +58,7 @@ public interface WaitHost {
     void awaitCaughtUp(Duration timeout, Consumer<Outcome> reply);
 
     /// Returns a scope to look at collections after the writes that this leader has executed; null
-    /// if their commit is late, or the leader executes nothing ahead of its tables.
+    /// if their commit may be late, or the leader executes nothing ahead of its tables.
     default @Nullable CommandScope inspectExecuted(int database) {
         return null;
     }

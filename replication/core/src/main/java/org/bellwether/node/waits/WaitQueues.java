@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// call that finds nothing after all returns to its place.
 ///
 /// Elements count from the moment when their push is executed, until their pop is. So an offer does
-/// not wait for a commit. While commits are late, only applied elements count, because a worker
-/// whose pop is stuck in the log may give up and leave.
+/// not wait for a commit. While commits are late or the quorum is silent, only applied elements
+/// count, because a worker whose pop is stuck in the log may give up and leave.
 ///
 /// The queues only decide when a call is tried. The log decides its result, as for any other write.
 ///

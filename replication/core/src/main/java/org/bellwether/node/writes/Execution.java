@@ -23,7 +23,7 @@ interface Execution {
     }
 
     /// Returns a scope to look at collections after all executed writes; null if these are
-    /// unknown, or their commit is late. It is valid until the next write.
+    /// unknown, or their commit may be late. It is valid until the next write.
     default @Nullable CommandScope inspect(int database) {
         return null;
     }

@@ -214,7 +214,8 @@ final class WriteExecutor implements EntryMaker, Execution {
 
     @Override
     public @Nullable CommandScope inspect(int database) {
-        if (!isReady() || log.oldestAgeNanos() > LATE_COMMIT_NANOS) return null;
+        if (!isReady() || log.oldestAgeNanos() > LATE_COMMIT_NANOS || !raft.hearsMajority())
+            return null;
         return offering == null
                 ? machine.inspect(log.layers(), database)
                 : offering.inspectWithoutBudget(database);
