@@ -10,9 +10,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.bellwether.api.ClusterId;
-import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
@@ -31,7 +29,6 @@ public final class BackupNote {
     /// The name of the note.
     public static final String NAME = "backups";
     private static final int ERROR_CHARS_MAX = 400;
-    private static final int ATTEMPTS = 10;
     /// A new uploader has this long to set [Field#SYNC_KNOWN].
     private static final long TAKEOVER_MILLIS = 10_000;
 
@@ -105,7 +102,10 @@ public final class BackupNote {
 
     /// Returns null if there is no schedule that this program can read.
     public static @Nullable BackupNote of(Settings settings) {
-        var text = settings.note(NAME);
+        return parse(settings.note(NAME));
+    }
+
+    private static @Nullable BackupNote parse(String text) {
         if (text.isEmpty()) return null;
         var lines = new TreeMap<String, String>();
         text.lines().map(line -> line.split(" ", 2)).filter(words -> words.length == 2)
@@ -123,30 +123,9 @@ public final class BackupNote {
     /// @param done    gets the outcome, and the note that holds if that is [Outcome.Applied]
     public static void change(KeyValueStore store, Edit edit, Duration timeout,
             BiConsumer<Outcome, @Nullable BackupNote> done) {
-        change(store, edit, timeout, done, ATTEMPTS);
-    }
-
-    private static void change(KeyValueStore store, Edit edit, Duration timeout,
-            BiConsumer<Outcome, @Nullable BackupNote> done, int attempts) {
-        store.awaitCaughtUp(Consistency.LINEARIZABLE, timeout, caughtUp -> {
-            if (!(caughtUp instanceof Outcome.Applied)) {
-                done.accept(caughtUp, null);
-                return;
-            }
-            var before = store.settings().note(NAME);
-            var next = edit.apply(of(store.settings()));
-            var text = next == null ? "" : next.toString();
-            if (text.equals(before)) {
-                done.accept(caughtUp, next);
-                return;
-            }
-            store.write(new NoteEdit(NAME, before, text), timeout, outcome -> {
-                if (attempts > 1 && outcome instanceof Outcome.Refused(Refusal.Conflict _))
-                    change(store, edit, timeout, done, attempts - 1);
-                else
-                    done.accept(outcome, next);
-            });
-        });
+        new SharedNote(store, NAME, timeout).change(
+                text -> Objects.toString(edit.apply(parse(text)), ""),
+                (outcome, text) -> done.accept(outcome, parse(text)));
     }
 
     /// Returns the edit that sets a schedule. The progress stays if location and key do.

@@ -7,10 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The RDB file that `SAVE` and `BGSAVE` replace.
 public interface DumpFile {
-    /// @param seconds   since 1970, when the file was written; 0 if there is none
-    /// @param mark      null unless a node has saved the file
-    /// @param hasFailed whether a later save has failed before this start
-    record State(long seconds, @Nullable SaveMark mark, boolean hasFailed) {}
+    /// @param seconds since 1970, when the file was written; 0 if there is none
+    /// @param mark    null unless a node has saved the file
+    record State(long seconds, @Nullable SaveMark mark) {}
+
+    /// Whether the node's start has come far enough to use the file.
+    boolean isOpen();
 
     Path path();
 

@@ -9,18 +9,15 @@ import java.util.regex.Pattern;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.jspecify.annotations.Nullable;
 
-/// The first attribute of a [DumpFile]. It tells the file from one of Redis, and lets `LASTSAVE`
-/// give the same answer after a restart.
+/// The first attribute of a [DumpFile], which tells the file from one of Redis.
 ///
-/// @param cluster         its ID
-/// @param backupIndex     the entry that the scheduled backup of this save must contain; 0 if none
-/// @param previousSeconds the reply to `LASTSAVE` until that backup is verified
-public record SaveMark(String cluster, long revision, long backupIndex, long previousSeconds) {
+/// @param cluster its ID
+public record SaveMark(String cluster, long revision) {
     private static final String NAME = "bellwether-save";
     private static final int HEAD_BYTES = 160;
     /// The file's header, the attribute's code, and the name and the value after their lengths.
     private static final Pattern HEAD = Pattern.compile("(?s).{11}" + NAME
-            + ".{1,2}<(\\S+) (\\d{1,18}) (\\d{1,18}) (\\d{1,18})>");
+            + ".{1,2}<(\\S+) (\\d{1,18})>");
 
     /// Returns null if the file is missing, or has no mark.
     public static @Nullable SaveMark readFrom(Path file) throws IOException {
@@ -28,14 +25,12 @@ public record SaveMark(String cluster, long revision, long backupIndex, long pre
         try (var in = Files.newInputStream(file)) {
             var head = HEAD.matcher(new String(in.readNBytes(HEAD_BYTES), ISO_8859_1));
             if (!head.lookingAt()) return null;
-            return new SaveMark(head.group(1), Long.parseLong(head.group(2)),
-                    Long.parseLong(head.group(3)), Long.parseLong(head.group(4)));
+            return new SaveMark(head.group(1), Long.parseLong(head.group(2)));
         }
     }
 
     /// @param file has only its header yet
     public void writeTo(RdbFileWriter file) {
-        file.writeAttribute(NAME,
-                "<" + cluster + " " + revision + " " + backupIndex + " " + previousSeconds + ">");
+        file.writeAttribute(NAME, "<" + cluster + " " + revision + ">");
     }
 }

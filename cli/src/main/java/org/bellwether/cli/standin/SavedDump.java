@@ -4,11 +4,9 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.archive.exporting.DumpFile;
 import org.bellwether.archive.exporting.RdbSnapshot;
@@ -34,7 +32,8 @@ final class SavedDump implements DumpFile {
     private final RedisFiles files;
     private final Path nodeDir;
     private final Path temporary;
-    private volatile State state = new State(0, null, false);
+    private volatile State state = new State(0, null);
+    private volatile boolean isOpen;
 
     SavedDump(RedisFiles files) {
         this.files = files;
@@ -44,16 +43,16 @@ final class SavedDump implements DumpFile {
 
     /// Reads the file's state, and frees the space of an unfinished save. The node's directory is locked.
     void open() throws IOException {
-        emptyTemporary();
-        readState(Files.exists(temporary));
+        deleteTemporary();
+        readState();
+        isOpen = true;
     }
 
-    /// The empty file shows after a restart that the last save has failed.
-    private void emptyTemporary() {
-        try (var file = FileChannel.open(temporary, StandardOpenOption.WRITE, NOFOLLOW_LINKS)) {
-            file.truncate(0);
-        } catch (IOException absentOrReadOnly) {
-            // The next save deletes it.
+    private void deleteTemporary() {
+        try {
+            Files.deleteIfExists(temporary);
+        } catch (IOException readOnly) {
+            // The next save reports the cause.
         }
     }
 
@@ -66,11 +65,16 @@ final class SavedDump implements DumpFile {
         return originals.named().isEmpty() ? files : originals;
     }
 
-    private void readState(boolean hasFailed) throws IOException {
+    private void readState() throws IOException {
         long seconds = Files.exists(path())
                 ? Files.getLastModifiedTime(path()).to(TimeUnit.SECONDS)
                 : 0;
-        state = new State(Math.max(0, seconds), SaveMark.readFrom(path()), hasFailed);
+        state = new State(Math.max(0, seconds), SaveMark.readFrom(path()));
+    }
+
+    @Override
+    public boolean isOpen() {
+        return isOpen;
     }
 
     @Override
@@ -97,9 +101,9 @@ final class SavedDump implements DumpFile {
                 write(snapshot, mark, RdbFormat.REDIS_7_0, dataBytes);
             publish(mark);
         } finally {
-            emptyTemporary();
+            deleteTemporary();
         }
-        readState(false);
+        readState();
     }
 
     private RdbFileWriter write(RdbSnapshot snapshot, SaveMark mark, RdbFormat format,
@@ -150,7 +154,15 @@ final class SavedDump implements DumpFile {
         var file = files.dir().resolve(name);
         if (name.isEmpty() || !Files.exists(file, NOFOLLOW_LINKS)) return;
         try {
-            var kept = Files.move(file, placeFor(name), ATOMIC_MOVE);
+            var kept = placeFor(name);
+            if (Files.isSymbolicLink(file) && Files.exists(file)) {
+                // A relative link would dangle in its new place.
+                Files.deleteIfExists(kept);
+                Files.createSymbolicLink(kept, file.toRealPath());
+                Files.delete(file);
+            } else {
+                Files.move(file, kept, ATOMIC_MOVE);
+            }
             Folders.sync(kept.resolveSibling("."));
             Folders.sync(files.dir());
         } catch (IOException failed) {

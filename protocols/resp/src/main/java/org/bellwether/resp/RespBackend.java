@@ -2,6 +2,7 @@ package org.bellwether.resp;
 
 import org.bellwether.resp.commands.ClusterClients;
 import org.bellwether.resp.connection.AbandonedWrites;
+import org.bellwether.resp.session.DumpWriter;
 import org.bellwether.resp.session.RespNode;
 
 /// The parts of a node that all its Redis ports use. Every node has them, also one without such a port.
@@ -19,6 +20,6 @@ public record RespBackend(RespNode node, RespScripts scripts, AbandonedWrites ab
     public void start() {
         var clients = new ClusterClients(node);
         node.questions().answerWith(clients::answer);
-        node.start(clients::renewMonitors);
+        node.start(new DumpWriter(node, scripts::functionCodes), clients::renewMonitors);
     }
 }

@@ -1,6 +1,7 @@
 package org.bellwether.resp;
 
 import java.time.Duration;
+import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
 import org.bellwether.api.KeyValueStore;
@@ -43,6 +44,10 @@ public final class RespScripts implements ProgramRunner {
     /// Returns the commands for a Redis port of this node.
     CommandTable<ServedCommand> newTable(RedisConf conf) {
         return AllCommands.table(scripts, conf);
+    }
+
+    List<Bytes> functionCodes() {
+        return scripts.functionCodes(store);
     }
 
     public void drawOn(MemoryAccount account) {

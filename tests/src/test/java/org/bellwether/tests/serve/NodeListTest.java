@@ -1,5 +1,7 @@
 package org.bellwether.tests.serve;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -209,6 +211,38 @@ class NodeListTest {
         nodes.forEach(node -> node.awaitLine("serving"));
         awaitThreeVoters(1);
         return nodes;
+    }
+
+    @Test
+    void aBackupJobMayReachAnyNode_andCopyAnyVolume() throws Exception {
+        saveWithRedis(1, "imported");
+        var nodes = startAll();
+        assertEquals("+OK", ask(1, "SET first-order 1"));
+        assertEquals("+Background saving started", ask(2, "BGSAVE"));
+        Await.until("the save", () -> !lastSave(3).equals(":0"));
+        var saved = lastSave(3);
+        for (int machine = 1; machine <= 3; machine++) {
+            assertTrue(dumpOf(machine).contains("first-order"));
+            assertEquals(saved, lastSave(machine));
+        }
+
+        stop(nodes.getFirst());
+        assertEquals("+OK", ask(2, "SET second-order 1"));
+        assertEquals("-ERR the node 10.77.0.1:7501 is down", ask(2, "SAVE"));
+        assertTrue(dumpOf(3).contains("second-order"));
+        assertEquals(saved, lastSave(3));
+
+        startListed(1, secret);
+        Await.until("the late save", () -> !lastSave(3).equals(saved));
+        assertTrue(dumpOf(1).contains("second-order"));
+    }
+
+    private String lastSave(int machine) {
+        return assertDoesNotThrow(() -> ask(machine, "LASTSAVE"));
+    }
+
+    private String dumpOf(int machine) throws IOException {
+        return Files.readString(machines.folder(machine).resolve("dump.rdb"), ISO_8859_1);
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.bellwether.tests.serve;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -122,8 +123,6 @@ class SaveTest {
             assertCopyHas("new");
             assertInfo(client, "rdb_changes_since_last_save:0");
             assertInfo(client, "rdb_last_bgsave_status:ok");
-            assertThrows(JedisDataException.class, client::bgrewriteaof);
-            assertInfo(client, "aof_last_bgrewrite_status:err");
             assertThrows(JedisDataException.class,
                     () -> client.sendCommand(Protocol.Command.SAVE, "now"));
             assertInfo(client, "rdb_last_bgsave_status:err");
@@ -136,10 +135,25 @@ class SaveTest {
         try (var node = start(); var client = connect(node)) {
             assertEquals(saved, client.lastsave());
             assertInfo(client, "rdb_changes_since_last_save:1");
-            assertInfo(client, "rdb_last_bgsave_status:err");
+            assertFalse(Files.exists(volume.resolve("temp-bellwether.part")));
         }
         Typed.run(0, "back-to-redis", "--dir", volume.toString());
         inRedis(volume, "yes", redis -> assertEquals("latest", redis.get("order")));
+    }
+
+    @Test
+    void aJobThatAsksForAnAofFindsNoOldOne() throws IOException {
+        var aof = volume.resolve("appendonlydir");
+        Files.createSymbolicLink(aof, volume.relativize(Files.move(aof, elsewhere.resolve("aof"))));
+        try (var node = start(); var client = connect(node)) {
+            assertThrows(JedisDataException.class, client::bgrewriteaof);
+            Await.until("the end of the rewrite",
+                    () -> client.info("persistence").contains("aof_rewrite_in_progress:0"));
+            assertInfo(client, "aof_last_bgrewrite_status:err");
+            assertFalse(Files.exists(aof));
+            assertTrue(Files.isDirectory(volume.resolve("bellwether.imported-1/appendonlydir")));
+            client.save();
+        }
     }
 
     @Test

@@ -35,7 +35,7 @@ public final class AllCommands {
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
                 ExportCommands.rows(scripts), ImportCommands.rows(),
-                SaveCommands.rows(scripts, conf),
+                SaveCommands.rows(conf),
                 ScriptCommands.rows(scripts),
                 FunctionCommands.rows(scripts))
                 .flatMap(List::stream)

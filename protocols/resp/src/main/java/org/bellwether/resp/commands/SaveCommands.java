@@ -9,7 +9,8 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.redis.command.AclCategory;
@@ -20,7 +21,6 @@ import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.config.RedisConf;
 import org.bellwether.resp.permissions.AccessRequirement;
-import org.bellwether.resp.scripts.NodeScripts;
 import org.bellwether.resp.session.CommandContext;
 import org.bellwether.resp.session.RespPortState;
 import org.bellwether.resp.session.RespRequest;
@@ -35,19 +35,11 @@ import org.jspecify.annotations.Nullable;
 final class SaveCommands {
     private static final Group SERVER = new Group("server");
 
-    private static final RespRequest.Reply STARTED = out -> out
-            .simpleString("Background saving started");
+    private SaveCommands() {}
 
-    private final NodeScripts scripts;
-
-    private SaveCommands(NodeScripts scripts) {
-        this.scripts = scripts;
-    }
-
-    static List<ServedCommand> rows(NodeScripts scripts, RedisConf conf) {
-        var commands = new SaveCommands(scripts);
+    static List<ServedCommand> rows(RedisConf conf) {
         var rows = new ArrayList<>(List.of(
-                saving("bgsave", -1).exclusive(request -> commands.save(request, false))
+                saving("bgsave", -1).exclusive(SaveCommands::bgsave)
                         .since("1.0.0",
                                 "Asks for an extra scheduled backup. Under `bell redis-server`, it also writes `dump.rdb`."),
                 SERVER.command("lastsave", 1, LOADING, STALE, FAST)
@@ -57,8 +49,10 @@ final class SaveCommands {
                         .simple(SaveCommands::lastSave)
                         .since("1.0.0", "Returns the time of the last save or scheduled backup.")));
         if (conf.dump() != null) {
-            rows.add(saving("save", 1).exclusive(request -> commands.save(request, true))
+            rows.add(saving("save", 1).exclusive(SaveCommands::save)
                     .since("1.0.0", "Like `BGSAVE`, but waits for the file."));
+            rows.add(saving("bgrewriteaof", 1).exclusive(SaveCommands::bgrewriteaof)
+                    .since("1.0.0", "Starts a save, and fails."));
         }
         return rows;
     }
@@ -84,37 +78,48 @@ final class SaveCommands {
                 : note.number(BackupNote.Field.CHECKED) / 1000;
     }
 
-    private void save(RespRequest request, boolean waitsForFile) {
+    private static void bgsave(RespRequest request) {
         var arguments = request.arguments();
         if (arguments.count() > 2
                 || arguments.count() == 2 && !arguments.text(1).equalsIgnoreCase("schedule"))
             throw CommandError.syntax();
+        ask(request, () -> request.answer(out -> out.simpleString("Background saving started")));
+    }
+
+    private static void save(RespRequest request) {
+        var saves = Objects.requireNonNull(request.session().server().node().saves());
+        ask(request, () -> saves.awaitEnd(failure -> request.answer(
+                failure == null ? ReplyWriter::ok : out -> out.error("ERR " + failure))));
+    }
+
+    /// The save moves the imported AOF aside, so a job that ignores the error cannot copy it.
+    private static void bgrewriteaof(RespRequest request) {
+        ask(request, () -> request.answer(
+                out -> out.error("ERR there is no AOF; the RDB file is being saved instead")));
+    }
+
+    /// Asks for a scheduled backup and for the files, or answers with an error.
+    private static void ask(RespRequest request, Runnable asked) {
         var store = request.session().server().store();
         var client = request.session().auth().store();
         var saves = request.session().server().node().saves();
-        if (saves != null) saves.onRequest();
+        Consumer<Outcome> done = outcome -> {
+            client.recordChange("backups", "now", outcome);
+            if (outcome instanceof Outcome.Applied)
+                asked.run();
+            else
+                request.answer(out -> out.error(OutcomeErrors.of(outcome)));
+        };
         BackupNote.change(store, BackupNote.requesting(store), RespRequest.TIMEOUT,
-                (caughtUp, note) -> {
-                    var ofBackup = BackupNote.outcomeOfRequest(store, caughtUp, note);
-                    var outcome = saves == null ? ofBackup : caughtUp;
-                    client.recordChange("backups", "now", outcome);
-                    if (!(outcome instanceof Outcome.Applied)) {
-                        if (saves != null) saves.onRefused();
-                        request.answer(out -> out.error(OutcomeErrors.of(outcome)));
+                (changed, note) -> {
+                    var ofBackup = BackupNote.outcomeOfRequest(store, changed, note);
+                    if (saves == null || !(changed instanceof Outcome.Applied)) {
+                        done.accept(ofBackup);
                         return;
                     }
-                    if (saves != null) {
-                        var written = saves.save(note != null && ofBackup instanceof Outcome.Applied
-                                ? note.number(BackupNote.Field.WANTED)
-                                : 0, () -> scripts.functionCodes(store));
-                        if (waitsForFile) answerAfter(written, request);
-                    }
-                    if (!waitsForFile) request.answer(STARTED);
+                    saves.request(note != null && ofBackup instanceof Outcome.Applied
+                            ? note.number(BackupNote.Field.WANTED)
+                            : 0, done);
                 });
-    }
-
-    private static void answerAfter(CompletableFuture<String> written, RespRequest request) {
-        var _ = written.thenAccept(error -> request
-                .answer(error.isEmpty() ? ReplyWriter::ok : out -> out.error(error)));
     }
 }

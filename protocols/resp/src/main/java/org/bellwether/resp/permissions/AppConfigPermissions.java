@@ -21,7 +21,7 @@ final class AppConfigPermissions {
     static boolean allowsRequirepass(CommandSpec spec, Access access, PlanContext context,
             Arguments arguments) {
         return context.usesRequirepass() && hasAllKeys(access) && switch (spec.name()) {
-            case "save", "bgsave" -> true;
+            case "save", "bgsave", "bgrewriteaof" -> true;
             case "config|set", "config|rewrite" -> context.settings().isOn(Setting.ALLOW_REDIS_CONF)
                     && namesOnlyRedisSettings(arguments);
             default -> false;

@@ -1,79 +1,48 @@
 package org.bellwether.resp.session;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
-import org.bellwether.api.Bytes;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.bellwether.api.ClusterView;
+import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Setting;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.exporting.DumpFile;
-import org.bellwether.archive.exporting.Exports;
-import org.bellwether.archive.exporting.SaveMark;
-import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.session.SaveNote.Stage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Runs `SAVE` and `BGSAVE` on a node with a [DumpFile], and answers `LASTSAVE` and `INFO` about it.
-/// Used on the event loop.
+/// Asks for saves on a node with a [DumpFile], and answers `LASTSAVE` and `INFO` about them. Used on
+/// the event loop.
 ///
-/// A backup job copies the file as soon as these replies change. So a save has all writes that
-/// were acknowledged before its request: a request during a save gets another one, and the replies
-/// change only after the last.
+/// A backup job copies a file as soon as these replies change, and each of its connections may
+/// reach another node. So all nodes save, and all answer from the [SaveNote]. A save counts only
+/// when every member's file has the writes that were acknowledged before the latest request.
 public final class DumpSaves {
-    private static final Logger log = LoggerFactory.getLogger(DumpSaves.class);
+    /// A node of an earlier release never begins.
+    private static final long BEGIN_SECONDS_MAX = 30;
 
     private final DumpFile file;
     private final KeyValueStore store;
-    private final Exports exports;
-    private final Executor loop;
-    /// The requests that wait for this node to catch up.
-    private int starting;
-    private boolean isWriting;
-    /// The save that begins when the file is free.
-    private @Nullable PendingSave next;
-    /// The reply to `LASTSAVE` until the latest request has succeeded.
-    private long heldSeconds;
-    private LastResult last = LastResult.NONE;
-    private boolean isSaveRejected;
+    private final List<Consumer<@Nullable String>> waiters = new ArrayList<>();
+    /// The number of the latest save when a client last got an error for another one.
+    private long rejectedAfter = -1;
     private boolean isRewriteRejected;
 
-    /// The fate of the latest request since the start.
-    private enum LastResult {
-        NONE, ACCEPTED, FAILED
-    }
-
-    /// @param error completes with the reply to a failure, or an empty text
-    private record PendingSave(long backupIndex, Supplier<List<Bytes>> functions,
-            CompletableFuture<String> error) {}
-
-    DumpSaves(DumpFile file, KeyValueStore store, Exports exports, Executor loop) {
+    DumpSaves(DumpFile file, KeyValueStore store) {
         this.file = file;
         this.store = store;
-        this.exports = exports;
-        this.loop = loop;
-    }
-
-    /// Called when a request arrives. Either [#onRefused] or [#save] must follow.
-    public void onRequest() {
-        heldSeconds = lastSaveSeconds();
-        starting++;
-    }
-
-    public void onRefused() {
-        starting--;
-        last = LastResult.FAILED;
     }
 
     /// Called for any request. `redis-cli` exits with 0 after an error, so a job may see it only in
     /// `INFO`.
     public void onErrorReply(Arguments request) {
         if (request.count() == 0) return;
-        isSaveRejected |= request.is(0, "bgsave") || request.is(0, "save");
+        if (request.is(0, "bgsave") || request.is(0, "save"))
+            rejectedAfter = SaveNote.of(store).number();
         isRewriteRejected |= request.is(0, "bgrewriteaof");
     }
 
@@ -82,90 +51,97 @@ public final class DumpSaves {
         return isRewriteRejected;
     }
 
-    /// Called when this node has all writes from before the request.
+    /// Asks all members to save.
     ///
-    /// @param backupIndex see [SaveMark]
-    /// @param functions   returns the code of all libraries
-    /// @return completes on the loop, with an error reply or an empty text
-    public CompletableFuture<String> save(long backupIndex, Supplier<List<Bytes>> functions) {
-        starting--;
-        var error = next == null ? new CompletableFuture<String>() : next.error;
-        next = new PendingSave(backupIndex, functions, error);
-        last = LastResult.ACCEPTED;
-        isSaveRejected = false;
-        writeNext();
-        return error;
+    /// @param backupIndex see [SaveNote]
+    /// @param asked       is called once this node shows the request in its replies
+    public void request(long backupIndex, Consumer<Outcome> asked) {
+        SaveNote.change(store, last -> {
+            var members = new TreeMap<NodeId, Stage>();
+            store.cluster().members().forEach(peer -> members.put(peer.member().id(), Stage.ASKED));
+            return new SaveNote(last.cluster(), last.number() + 1, nowSeconds(), lastSaveSeconds(),
+                    backupIndex, 0, members);
+        }, (outcome, _) -> {
+            if (outcome instanceof Outcome.Applied)
+                store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, asked::accept);
+            else
+                asked.accept(outcome);
+        });
     }
 
-    private void writeNext() {
-        var save = next;
-        if (isWriting || save == null) return;
-        next = null;
-        isWriting = true;
-        var cluster = store.cluster().id().toString();
-        long previousSeconds = heldSeconds;
-        var format = Objects
-                .requireNonNull(RdbFormat.named(store.settings().get(Setting.RDB_FORMAT)));
-        long dataBytes = dataBytes();
-        var _ = exports.withSnapshot(save.functions, snapshot -> file.replace(snapshot,
-                new SaveMark(cluster, snapshot.revision().number(), save.backupIndex,
-                        previousSeconds),
-                format, dataBytes))
-                .whenCompleteAsync((_, failure) -> onWritten(save, failure), loop);
+    /// @param done gets the reason why the latest save has failed, or null once it has succeeded
+    public void awaitEnd(Consumer<@Nullable String> done) {
+        waiters.add(done);
+        answerWaiters();
     }
 
-    private long dataBytes() {
-        var keys = store.statistics();
-        var usage = keys == null ? null : keys.usage();
-        return usage == null ? 0 : usage.bytes();
+    /// Called when the settings have changed, and every second.
+    void answerWaiters() {
+        if (waiters.isEmpty() || isInProgress()) return;
+        var failure = failure();
+        var ended = List.copyOf(waiters);
+        waiters.clear();
+        ended.forEach(done -> done.accept(failure));
     }
 
-    private void onWritten(PendingSave save, @Nullable Throwable failure) {
-        isWriting = false;
-        if (failure != null && next == null) last = LastResult.FAILED;
-        writeNext();
-        if (failure == null) {
-            log.info("saved {}", file.path());
-            save.error.complete("");
-            return;
-        }
-        var cause = failure;
-        while (cause.getCause() != null)
-            cause = cause.getCause();
-        var why = "cannot save " + file.path() + ": " + cause;
-        log.warn("{}", why);
-        save.error.complete("ERR " + why);
+    private long nowSeconds() {
+        return store.clusterMillis() / 1000;
+    }
+
+    /// Returns the members that have not saved. A node that was removed does not count.
+    private List<ClusterView.Peer> unfinished(SaveNote note) {
+        return store.cluster().members().stream()
+                .filter(peer -> note.unfinished().containsKey(peer.member().id())).toList();
+    }
+
+    /// Returns why an unfinished member is not saving; null if it is.
+    private @Nullable String obstacleOf(ClusterView.Peer peer, SaveNote note) {
+        var stage = note.unfinished().get(peer.member().id());
+        if (stage == Stage.FAILED) return "could not write its file; see its log";
+        if (!peer.isUp()) return "is down";
+        return stage == Stage.ASKED && nowSeconds() - note.askedSeconds() > BEGIN_SECONDS_MAX
+                ? "has not begun to save"
+                : null;
     }
 
     public boolean isInProgress() {
-        return starting > 0 || isWriting;
+        var note = SaveNote.of(store);
+        return unfinished(note).stream().anyMatch(peer -> obstacleOf(peer, note) == null);
+    }
+
+    private @Nullable String failure() {
+        var note = SaveNote.of(store);
+        for (var peer : unfinished(note)) {
+            var obstacle = obstacleOf(peer, note);
+            if (obstacle != null) return "the node " + peer.member().peer() + " " + obstacle;
+        }
+        return null;
     }
 
     public boolean hasFailed() {
-        if (isSaveRejected) return true;
-        return last == LastResult.NONE ? file.state().hasFailed() : last == LastResult.FAILED;
+        return rejectedAfter == SaveNote.of(store).number() || failure() != null;
     }
 
-    /// Returns the time of the file. With a schedule, a save counts once its backup is verified.
+    /// Returns the time of the files. With a schedule, a save counts once its backup is verified.
     public long lastSaveSeconds() {
-        if (isInProgress() || last == LastResult.FAILED) return heldSeconds;
-        var state = file.state();
-        var mark = ownMark(state);
+        var note = SaveNote.of(store);
+        // Only one of several nodes has the imported file.
+        if (note.number() == 0)
+            return store.cluster().members().size() == 1 ? file.state().seconds() : 0;
         var backups = BackupNote.of(store.settings());
-        return mark != null && backups != null
-                && backups.number(BackupNote.Field.FULL_INDEX) < mark.backupIndex()
-                        ? mark.previousSeconds()
-                        : state.seconds();
+        boolean awaitsBackup = backups != null
+                && backups.number(BackupNote.Field.FULL_INDEX) < note.backupIndex();
+        return awaitsBackup || !unfinished(note).isEmpty()
+                ? note.heldSeconds()
+                : note.savedSeconds();
     }
 
-    /// Returns the number of revisions that the file lacks.
+    /// Returns the number of revisions that this node's file lacks.
     public long unsavedChanges() {
-        var mark = ownMark(file.state());
-        return Math.max(0, store.node().revision().number() - (mark == null ? 0 : mark.revision()));
-    }
-
-    private @Nullable SaveMark ownMark(DumpFile.State state) {
-        var mark = state.mark();
-        return mark != null && mark.cluster().equals(store.cluster().id().toString()) ? mark : null;
+        var mark = file.state().mark();
+        long saved = mark != null && mark.cluster().equals(store.cluster().id().toString())
+                ? mark.revision()
+                : 0;
+        return Math.max(0, store.node().revision().number() - saved);
     }
 }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -97,12 +96,21 @@ public final class RespNode {
     /// Called when the node takes part, before its ports open.
     ///
     /// @param everySecond runs until this is closed
-    public void start(Runnable everySecond) {
+    public void start(DumpWriter writer, Runnable everySecond) {
         notices.start();
         configure();
-        feed.followSettings(this::onSettings);
+        Runnable followSaves = () -> {
+            writer.proceed();
+            if (saves != null) saves.answerWaiters();
+        };
+        feed.followSettings(next -> {
+            onSettings(next);
+            // A listener must not write to the store.
+            if (SaveNote.existsIn(next)) loop.execute(followSaves);
+        });
         timer = loop.scheduleAtFixedRate(() -> {
             onSecond();
+            followSaves.run();
             everySecond.run();
         }, 0, 1, TimeUnit.SECONDS);
         subscriptions.check();
@@ -175,12 +183,11 @@ public final class RespNode {
         return memory;
     }
 
-    /// Called after [#setExports].
     public void addPort(RespPortState port) {
         ports.add(port);
         var dump = conf().dump();
         if (saves == null && dump != null)
-            saves = new DumpSaves(dump, store, Objects.requireNonNull(exports), loop);
+            saves = new DumpSaves(dump, store);
     }
 
     public RedisConf conf() {
