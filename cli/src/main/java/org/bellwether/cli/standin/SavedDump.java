@@ -157,8 +157,7 @@ final class SavedDump implements DumpFile {
             var kept = placeFor(name);
             if (Files.isSymbolicLink(file) && Files.exists(file)) {
                 // A relative link would dangle in its new place.
-                Files.deleteIfExists(kept);
-                Files.createSymbolicLink(kept, file.toRealPath());
+                if (Files.notExists(kept)) Files.createSymbolicLink(kept, file.toRealPath());
                 Files.delete(file);
             } else {
                 Files.move(file, kept, ATOMIC_MOVE);

@@ -62,10 +62,14 @@ class NodeListTest {
     }
 
     private String ask(int machine, String command) throws Exception {
+        return ask(machine, command, "head -2");
+    }
+
+    private String ask(int machine, String command, String filter) throws Exception {
         return machines.shell(machine, """
                 exec 3<>/dev/tcp/127.0.0.1/6379 || exit 0
-                printf 'AUTH %s\\n%s\\n' >&3; head -2 <&3 | tail -1""".formatted(PASSWORD,
-                command));
+                printf 'AUTH %s\\n%s\\n' >&3; %s <&3 | tail -1""".formatted(PASSWORD, command,
+                filter));
     }
 
     private BellProcess bell(int machine, String arguments) {
@@ -232,9 +236,15 @@ class NodeListTest {
         assertTrue(dumpOf(3).contains("second-order"));
         assertEquals(saved, lastSave(3));
 
-        startListed(1, secret);
-        Await.until("the late save", () -> !lastSave(3).equals(saved));
-        assertTrue(dumpOf(1).contains("second-order"));
+        try (var returned = startListed(1, secret)) {
+            returned.awaitLine("serving");
+            assertEquals("+OK", ask(3, "SAVE"));
+            assertTrue(dumpOf(1).contains("second-order"));
+        }
+        nodes.get(1).close();
+        Await.until("the status of a node that may miss a request",
+                () -> assertDoesNotThrow(() -> ask(3,
+                        "INFO persistence", "grep -m1 rdb_last_bgsave_status")).endsWith(":err"));
     }
 
     private String lastSave(int machine) {

@@ -281,9 +281,9 @@ final class InfoCommand {
         line("rdb_last_save_time", SaveCommands.lastSaveSeconds(server));
         line("rdb_last_bgsave_status", hasFailed ? "err" : "ok");
         line("aof_enabled", 1);
-        // A job that waits for this field must not find the imported AOF afterwards.
+        // `BGREWRITEAOF` starts a save, and its job must not find the imported AOF afterwards.
         line("aof_rewrite_in_progress",
-                saves != null && saves.isRewriteRejected() && saves.isInProgress() ? 1 : 0);
+                saves != null && saves.isInProgress() ? 1 : 0);
         if (saves != null)
             line("aof_last_bgrewrite_status", saves.isRewriteRejected() ? "err" : "ok");
         line("aof_last_write_status", "ok");

@@ -22,6 +22,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.config.RedisConf;
 import org.bellwether.resp.permissions.AccessRequirement;
 import org.bellwether.resp.session.CommandContext;
+import org.bellwether.resp.session.DumpSaves;
 import org.bellwether.resp.session.RespPortState;
 import org.bellwether.resp.session.RespRequest;
 import org.bellwether.resp.session.ScriptContext;
@@ -83,19 +84,29 @@ final class SaveCommands {
         if (arguments.count() > 2
                 || arguments.count() == 2 && !arguments.text(1).equalsIgnoreCase("schedule"))
             throw CommandError.syntax();
-        ask(request, () -> request.answer(out -> out.simpleString("Background saving started")));
+        var saves = request.session().server().node().saves();
+        var done = answering(request, out -> out.simpleString("Background saving started"));
+        ask(request, saves == null ? () -> done.accept(null) : () -> saves.awaitAcceptance(done));
     }
 
     private static void save(RespRequest request) {
-        var saves = Objects.requireNonNull(request.session().server().node().saves());
-        ask(request, () -> saves.awaitEnd(failure -> request.answer(
-                failure == null ? ReplyWriter::ok : out -> out.error("ERR " + failure))));
+        ask(request, () -> savesOf(request).awaitFiles(answering(request, ReplyWriter::ok)));
     }
 
     /// The save moves the imported AOF aside, so a job that ignores the error cannot copy it.
     private static void bgrewriteaof(RespRequest request) {
-        ask(request, () -> request.answer(
-                out -> out.error("ERR there is no AOF; the RDB file is being saved instead")));
+        ask(request, () -> savesOf(request).awaitAcceptance(answering(request,
+                out -> out.error("ERR there is no AOF; the RDB file is being saved instead"))));
+    }
+
+    private static DumpSaves savesOf(RespRequest request) {
+        return Objects.requireNonNull(request.session().server().node().saves());
+    }
+
+    private static Consumer<@Nullable String> answering(RespRequest request,
+            RespRequest.Reply success) {
+        return failure -> request
+                .answer(failure == null ? success : out -> out.error("ERR " + failure));
     }
 
     /// Asks for a scheduled backup and for the files, or answers with an error.

@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -22,15 +23,18 @@ import org.jspecify.annotations.Nullable;
 /// reach another node. So all nodes save, and all answer from the [SaveNote]. A save counts only
 /// when every member's file has the writes that were acknowledged before the latest request.
 public final class DumpSaves {
-    /// A node of an earlier release never begins.
-    private static final long BEGIN_SECONDS_MAX = 30;
+    /// A node whose data may be older can have missed a request.
+    private static final Duration STALENESS_MAX = Duration.ofSeconds(2);
 
     private final DumpFile file;
     private final KeyValueStore store;
-    private final List<Consumer<@Nullable String>> waiters = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
     /// The number of the latest save when a client last got an error for another one.
     private long rejectedAfter = -1;
     private boolean isRewriteRejected;
+
+    /// @param stage that no member may be in any longer
+    private record Waiter(Stage stage, Consumer<@Nullable String> done) {}
 
     DumpSaves(DumpFile file, KeyValueStore store) {
         this.file = file;
@@ -69,19 +73,25 @@ public final class DumpSaves {
         });
     }
 
-    /// @param done gets the reason why the latest save has failed, or null once it has succeeded
-    public void awaitEnd(Consumer<@Nullable String> done) {
-        waiters.add(done);
+    /// Waits until all members show the latest request in their replies, or one cannot.
+    ///
+    /// @param done gets the reason why the save has failed, or null
+    public void awaitAcceptance(Consumer<@Nullable String> done) {
+        waiters.add(new Waiter(Stage.ASKED, done));
+        answerWaiters();
+    }
+
+    /// Like [#awaitAcceptance], but waits for the files.
+    public void awaitFiles(Consumer<@Nullable String> done) {
+        waiters.add(new Waiter(Stage.WRITING, done));
         answerWaiters();
     }
 
     /// Called when the settings have changed, and every second.
     void answerWaiters() {
-        if (waiters.isEmpty() || isInProgress()) return;
-        var failure = failure();
-        var ended = List.copyOf(waiters);
-        waiters.clear();
-        ended.forEach(done -> done.accept(failure));
+        var ended = waiters.stream().filter(waiter -> !isInProgress(waiter.stage)).toList();
+        waiters.removeAll(ended);
+        ended.forEach(waiter -> waiter.done.accept(failure()));
     }
 
     private long nowSeconds() {
@@ -96,20 +106,34 @@ public final class DumpSaves {
 
     /// Returns why an unfinished member is not saving; null if it is.
     private @Nullable String obstacleOf(ClusterView.Peer peer, SaveNote note) {
-        var stage = note.unfinished().get(peer.member().id());
-        if (stage == Stage.FAILED) return "could not write its file; see its log";
+        var node = peer.member().id();
+        if (note.stageOf(node) == Stage.FAILED) return "could not write its file; see its log";
         if (!peer.isUp()) return "is down";
-        return stage == Stage.ASKED && nowSeconds() - note.askedSeconds() > BEGIN_SECONDS_MAX
-                ? "has not begun to save"
-                : null;
+        return note.stageOf(node) == Stage.WRITING || note.asks(node, nowSeconds())
+                ? null
+                : "has not begun to save in time";
     }
 
     public boolean isInProgress() {
+        return isInProgress(Stage.WRITING);
+    }
+
+    /// Whether a member is in this stage or an earlier one, and can go on.
+    private boolean isInProgress(Stage last) {
         var note = SaveNote.of(store);
-        return unfinished(note).stream().anyMatch(peer -> obstacleOf(peer, note) == null);
+        return isCurrent() && unfinished(note).stream()
+                .filter(peer -> obstacleOf(peer, note) == null)
+                .anyMatch(
+                        peer -> last == Stage.WRITING || note.stageOf(peer.member().id()) == last);
+    }
+
+    private boolean isCurrent() {
+        var staleness = store.node().staleness();
+        return staleness != null && staleness.compareTo(STALENESS_MAX) < 0;
     }
 
     private @Nullable String failure() {
+        if (!isCurrent()) return "this node cannot reach a quorum";
         var note = SaveNote.of(store);
         for (var peer : unfinished(note)) {
             var obstacle = obstacleOf(peer, note);

@@ -25,7 +25,10 @@ public final class DumpWriter {
     private final RespNode node;
     private final KeyValueStore store;
     private final Supplier<List<Bytes>> functions;
-    private boolean isBusy;
+    private boolean isChangingNote;
+    private boolean isWriting;
+    /// Whether this process has tried to enter [Stage#WRITING].
+    private boolean hasAccepted;
     /// A result that the note does not have yet.
     private @Nullable UnaryOperator<SaveNote> unreported;
 
@@ -39,23 +42,28 @@ public final class DumpWriter {
     /// Called when the settings have changed, and every second to repeat a failed step.
     public void proceed() {
         var file = node.conf().dump();
-        if (isBusy || (file != null && !file.isOpen())) return;
+        if (isChangingNote || (file != null && !file.isOpen())) return;
         if (unreported != null) {
             report(unreported);
             return;
         }
         if (!SaveNote.existsIn(store.settings())) return;
         var note = SaveNote.of(store);
-        var stage = note.unfinished().get(self());
-        if (stage == null || stage == Stage.FAILED) return;
+        boolean isUnfinished = note.stageOf(self()) == Stage.WRITING && !isWriting;
+        if (!isUnfinished && !note.asks(self(), nowSeconds())) return;
         if (file == null) {
             finish(note, true);
-        } else if (stage == Stage.WRITING) {
-            // The save has not ended before this start. It may have caused a crash.
+        } else if (isUnfinished && !hasAccepted) {
+            // It is not repeated, because it may have caused a crash.
+            log.warn("cannot save {}: the node has stopped during the save", file.path());
             finish(note, false);
         } else {
-            begin(file);
+            accept(file);
         }
+    }
+
+    private long nowSeconds() {
+        return store.clusterMillis() / 1000;
     }
 
     private NodeId self() {
@@ -63,17 +71,21 @@ public final class DumpWriter {
     }
 
     /// The change of the note also makes this node catch up with the request.
-    private void begin(DumpFile file) {
-        isBusy = true;
-        SaveNote.change(store, note -> note.with(self(), Stage.WRITING), (outcome, note) -> {
-            if (outcome instanceof Outcome.Applied && note.unfinished().containsKey(self()))
-                write(file, note);
-            else
-                isBusy = false;
-        });
+    private void accept(DumpFile file) {
+        isChangingNote = true;
+        hasAccepted = true;
+        SaveNote.change(store,
+                note -> note.asks(self(), nowSeconds()) ? note.with(self(), Stage.WRITING) : note,
+                (outcome, note) -> {
+                    isChangingNote = false;
+                    if (outcome instanceof Outcome.Applied && !isWriting && unreported == null
+                            && note.stageOf(self()) == Stage.WRITING)
+                        write(file, note);
+                });
     }
 
     private void write(DumpFile file, SaveNote note) {
+        isWriting = true;
         var format = Objects
                 .requireNonNull(RdbFormat.named(store.settings().get(Setting.RDB_FORMAT)));
         var usage = node.usage();
@@ -87,6 +99,7 @@ public final class DumpWriter {
                         log.info("saved {}", file.path());
                     else
                         log.warn("cannot save {}: {}", file.path(), rootOf(failure).toString());
+                    isWriting = false;
                     finish(note, failure == null);
                 }, node.loop());
     }
@@ -97,18 +110,18 @@ public final class DumpWriter {
 
     /// A later request needs a later file, so the result does not count for it.
     private void finish(SaveNote asked, boolean isSaved) {
-        long seconds = store.clusterMillis() / 1000;
-        report(note -> {
+        long seconds = nowSeconds();
+        unreported = note -> {
             if (note.number() != asked.number()) return note;
             return isSaved ? note.savedBy(self(), seconds) : note.with(self(), Stage.FAILED);
-        });
+        };
+        proceed();
     }
 
     private void report(UnaryOperator<SaveNote> result) {
-        isBusy = true;
-        unreported = result;
+        isChangingNote = true;
         SaveNote.change(store, result, (outcome, _) -> {
-            isBusy = false;
+            isChangingNote = false;
             if (outcome instanceof Outcome.Applied) unreported = null;
         });
     }

@@ -10,6 +10,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.SharedNote;
+import org.jspecify.annotations.Nullable;
 
 /// The latest `SAVE` or `BGSAVE` and its progress, as a note of the cluster. `docs/formats.md` has
 /// its text.
@@ -25,6 +26,7 @@ record SaveNote(String cluster, long number, long askedSeconds, long heldSeconds
         long savedSeconds, SortedMap<NodeId, Stage> unfinished) {
     private static final String NAME = "save";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long ACCEPTANCE_SECONDS_MAX = 30;
 
     enum Stage {
         ASKED, WRITING, FAILED
@@ -58,6 +60,18 @@ record SaveNote(String cluster, long number, long askedSeconds, long heldSeconds
             BiConsumer<Outcome, SaveNote> done) {
         new SharedNote(store, NAME, TIMEOUT).change(text -> edit.apply(parse(store, text)).text(),
                 (outcome, text) -> done.accept(outcome, parse(store, text)));
+    }
+
+    /// Returns null if the node has saved, or was no member.
+    @Nullable
+    Stage stageOf(NodeId node) {
+        return unfinished.get(node);
+    }
+
+    /// Whether the node can still accept the request. A save that counted much later could be taken
+    /// for that of another job, whose request has failed.
+    boolean asks(NodeId node, long nowSeconds) {
+        return stageOf(node) == Stage.ASKED && nowSeconds - askedSeconds <= ACCEPTANCE_SECONDS_MAX;
     }
 
     SaveNote with(NodeId node, Stage stage) {
