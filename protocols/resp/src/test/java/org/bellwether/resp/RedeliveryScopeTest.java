@@ -44,7 +44,11 @@ class RedeliveryScopeTest {
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        ports = new RespCluster(dir, RulesVersion.NEWEST);
+        startCluster(dir, RulesVersion.NEWEST);
+    }
+
+    private void startCluster(Path dir, int rules) throws Exception {
+        ports = new RespCluster(dir, rules);
         replica = ports.cluster.replica();
         admin = new CacheClient(ports.connect(replica));
         admin.say("CONFIG SET redeliver-auto yes");
@@ -264,14 +268,31 @@ class RedeliveryScopeTest {
         for (var key : List.of("queue:defualt", "bull:mail:wait", "feed"))
             admin.say("LPUSH " + key + " job");
 
-        var report = new CompletableFuture<QueueReport>();
-        replica.loop.execute(() -> replica.node.queues().fetch(report::complete));
-
         assertEquals(
                 List.of("bull:mail:prioritized LIBRARY", "bull:mail:wait LIBRARY",
                         "queue:defualt REDELIVERY", "queues:default:reserved LIBRARY",
                         "rq:queue:a REDELIVERY"),
-                ((QueueReport.Listed) report.join()).queues().stream()
-                        .map(queue -> queue.key() + " " + queue.protection()).sorted().toList());
+                protections());
+    }
+
+    @Test
+    void rqsMoveIsNeitherKeptNorShownAsProtected_underVersion8(@TempDir Path dir) throws Exception {
+        ports.close();
+        startCluster(dir, RulesVersion.V8);
+        var move = "LMOVE # #:intermediate LEFT RIGHT";
+        admin.say(move.replace("#", "rq:queue:idle"));
+        dropConfirmations();
+        take("rq:queue:a", move);
+
+        assertEquals(List.of("rq:queue:a NONE", "rq:queue:idle NONE"), protections());
+        crash();
+        assertKeys("rq:queue:a:intermediate");
+    }
+
+    private List<String> protections() {
+        var report = new CompletableFuture<QueueReport>();
+        replica.loop.execute(() -> replica.node.queues().fetch(report::complete));
+        return ((QueueReport.Listed) report.join()).queues().stream()
+                .map(queue -> queue.key() + " " + queue.protection()).sorted().toList();
     }
 }

@@ -15,6 +15,7 @@ import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.rows.ValueType;
 import org.bellwether.machine.scope.Poll;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 
 /// Finds the [Poll]s among the steps of one write.
@@ -27,9 +28,11 @@ public final class PollFinder {
     private final List<Poll> polls = new ArrayList<>();
     private final long nowSeconds;
     private final CallTable calls;
+    private final boolean keepsRqMove;
 
-    public PollFinder(Stamp now, CallTable calls) {
+    public PollFinder(Stamp now, CallTable calls, int rulesVersion) {
         this.calls = calls;
+        this.keepsRqMove = rulesVersion >= RulesVersion.V9;
         this.nowSeconds = now.clockMillis() / 1000;
     }
 
@@ -61,7 +64,8 @@ public final class PollFinder {
             }
             case LIST_MOVE -> {
                 if (LibraryQueue.isRqMove(role, arguments))
-                    add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.POP, true));
+                    add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.POP,
+                            keepsRqMove));
                 else if (!arguments.get(0).equals(arguments.get(1)))
                     add(new Poll(firstKey(database, call), ValueType.LIST, Poll.Form.MOVE, false));
             }
