@@ -16,9 +16,9 @@ prepare_machine() { # PART
     install_debian "${packages[@]}" && prefer_debian_programs || return
     reason="its npm packages could not be installed"
     [[ " ${packages[*]} " != *" npm "* ]] || install_npm || return
-    reason="its packages of Debian 13 could not be unpacked"
-    mapfile -t packages < <(words_of "$1" trixie)
-    [ "${#packages[@]}" = 0 ] || unpack_trixie "${packages[@]}" || return
+    reason="its job libraries could not be unpacked from Debian unstable"
+    mapfile -t packages < <(words_of "$1" jobs)
+    [ "${#packages[@]}" = 0 ] || unpack_job_libraries "${packages[@]}" || return
     for each in $(words_of "$1" conda); do
         reason="${each##*:} could not be installed from conda-forge"
         install_conda "$each" || return
@@ -67,31 +67,10 @@ install_debian() (
     { "${install[@]}" || { timeout --foreground "$install_seconds" apt-get update -qq && "${install[@]}"; }; } >/dev/null
 )
 
-# Unpacks packages of Debian 13 without installing them, and exports their root directory.
-unpack_trixie() { # PACKAGE...
-    [ -z "${TEST_TRIXIE:-}" ] || return 0
-    local prefix
-    prefix="$programs/trixie-$(sha256sum <<<"$*" | cut -c 1-16)"
-    if [ ! -e "$prefix/.complete" ]; then
-        echo "Unpacking $* of Debian 13" >&2
-        rm -rf "$prefix"
-        download_trixie "$prefix/apt" "$@" >&2 &&
-            printf '%s\0' "$prefix"/apt/*.deb | xargs -0 -I {} dpkg --extract {} "$prefix" || return
-        rm -rf "$prefix/apt"
-        touch "$prefix/.complete"
-    fi
-    export TEST_TRIXIE="$prefix"
+# Exports the directory of the interpreters that have the current job libraries.
+unpack_job_libraries() { # INTERPRETER...
+    TEST_JOB_LIBRARIES="$(build/job-libraries "$@")" && export TEST_JOB_LIBRARIES
 }
-
-# Uses the machine's mirror, with separate package lists.
-download_trixie() ( # DIRECTORY PACKAGE...
-    mkdir -p "$1/lists/partial" && cd "$1" || return
-    mirror="$(apt-get indextargets 'Label: Debian' | awk '$1 == "Repo-URI:" && !seen++ { print $2 }')"
-    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >sources.list
-    apt=(timeout --foreground "$install_seconds" apt-get -qq -o "Dir::Etc::SourceList=$1/sources.list"
-        -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1")
-    "${apt[@]}" update && "${apt[@]}" download "${@:2}"
-)
 
 # Tests compare replies with those of Debian's Redis and etcd, so other versions must not precede them.
 prefer_debian_programs() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class PartsTest {
     private static final Path ROOT = Path.of("..");
     private static final Set<String> KINDS = Set.of("parts", "tests", "short", "full", "minutes",
-            "needs", "debian", "trixie", "conda");
+            "needs", "debian", "jobs", "conda");
     private static final Pattern LONG_TAG = Pattern.compile("Tag\\(\"long\"\\)");
     private static final Pattern SUPERTYPE = Pattern.compile(" extends\\s+(\\w+)");
 

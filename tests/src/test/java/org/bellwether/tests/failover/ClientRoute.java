@@ -44,6 +44,9 @@ enum ClientRoute {
             case HAPROXY -> "redis = { url: 'rediss://127.0.0.1:PORT/DATABASE' }";
             case SENTINEL -> """
                     sentinels = PORTS.map { |port| { host: '127.0.0.1', port: port, **login } }
+                    """ + unlessDefaults("""
+                    sentinels.each { |sentinel| sentinel[:reconnect_attempts] = 0 }
+                    """) + """
                     redis = { url: 'rediss://mymaster/DATABASE', sentinels: sentinels }
                     """;
         };
@@ -52,19 +55,14 @@ enum ClientRoute {
                 %s
                 redis.merge!(ssl: true, ssl_params: { ca_file: 'CA_FILE' }, **login)
                 """.formatted(address) + unlessDefaults("""
-                redis.merge!(reconnect_attempts: 30, reconnect_delay: 0.1, reconnect_delay_max: 1)
-                Redis::Client.prepend(Module.new do
-                  def establish_connection
-                    super
-                  rescue Errno::ECONNRESET, OpenSSL::SSL::SSLError => e
-                    raise Redis::CannotConnectError, e.message
-                  end
-                end)
+                redis.merge!(reconnect_attempts: [0, 0.1, 0.5] + [1] * 30)
                 """) + """
-                Sidekiq.configure_server { |config| config.redis = redis.merge(size: 16) }
                 Sidekiq.configure_client { |config| config.redis = redis }
-                Sidekiq.options[:poll_interval_average] = 0.5
-                Sidekiq.on(:startup) { 7.times { Sidekiq::Scheduled::Poller.new.start } }
+                Sidekiq.configure_server do |config|
+                  config.redis = redis.merge(size: 16)
+                  config[:poll_interval_average] = 0.5
+                  config.on(:startup) { 7.times { Sidekiq::Scheduled::Poller.new(config).start } }
+                end
                 """;
     }
 
@@ -113,7 +111,7 @@ enum ClientRoute {
         };
     }
 
-    /// The option `retry` of redis-py 4 does not cover the transactions that Huey sends for each job.
+    /// The option `retry` of redis-py does not cover the transactions that Huey sends for each job.
     private String huey(String className) {
         return redisPy() + """
                 from huey import %1$s
@@ -129,7 +127,8 @@ enum ClientRoute {
                     return lambda *args, **options: retry.call_with_retry(
                         lambda: call(*args, **options), lambda error: logging.warning(repr(error)))
 
-                for name in 'enqueue', 'add_to_schedule', 'peek_data', 'pop_data', 'put_data':
+                for name in ('enqueue', 'add_to_schedule', 'peek_data', 'pop_data', 'put_data',
+                             'delete_data'):
                     setattr(huey.storage, name, retrying(getattr(huey.storage, name)))
                 """);
     }

@@ -32,6 +32,7 @@ final class FailoverRun implements AutoCloseable {
     private static final String PAUSES = "pauses";
     private static final String KILLS = "kills";
     private static final String STALLS = "stalls";
+    private static final String FREEZES = "freezes";
     private static final String PARTITIONS = "partitions";
     private static final int USUAL_PARTITIONS = 4;
     private static final List<QueueLibrary> LIBRARIES = Stream
@@ -43,6 +44,9 @@ final class FailoverRun implements AutoCloseable {
     private static final int TICKS_BETWEEN_EVENTS = 2 * TICKS_PER_SECOND;
     /// Longer than a request may wait, and shorter than a node tolerates a stalled disk.
     private static final int OUTAGE_TICKS = 8 * TICKS_PER_SECOND;
+    /// Sidekiq gives up on a pop 3 to 5 seconds into a freeze. The short freezes end about then, so
+    /// that a reply can meet the timeout, and the long ones outlast the nodes' own timeouts too.
+    private static final List<Integer> FREEZE_SECONDS = List.of(4, 8, 5, 15);
     /// Celery looks for dropped jobs every 100 s.
     private static final Duration LAST_JOBS_TIMEOUT = Duration.ofSeconds(130);
     /// The lock of a dead RQ scheduler lasts 61 s, and BullMQ finds a stalled job within 90 s.
@@ -134,6 +138,17 @@ final class FailoverRun implements AutoCloseable {
             servers.signal(leader, "KILL");
             servers.awaitLeader(ReplicatedServers.others(leader));
             servers.restart(leader);
+        });
+    }
+
+    /// Suspends all nodes at once, as a host without CPU time does, while the clients keep running.
+    void runFreezes() {
+        var freezes = new AtomicInteger();
+        repeat(FREEZES, FREEZE_SECONDS.size(), _ -> {
+            int seconds = FREEZE_SECONDS.get(freezes.getAndIncrement() % FREEZE_SECONDS.size());
+            ReplicatedServers.NODES.forEach(node -> servers.signal(node, "STOP"));
+            awaitTicks(seconds * TICKS_PER_SECOND);
+            ReplicatedServers.NODES.forEach(servers::resume);
         });
     }
 
@@ -242,7 +257,7 @@ final class FailoverRun implements AutoCloseable {
         if (haProxy != null) haProxy.close();
         System.out.println(
                 FailoverReport.byPhase(applications,
-                        List.of(HANDOVERS, RESTARTS, STALLS, PAUSES, KILLS, PARTITIONS)));
+                        List.of(HANDOVERS, RESTARTS, STALLS, PAUSES, KILLS, FREEZES, PARTITIONS)));
         System.out.print(FailoverReport.totals(applications));
         var logs = Files.createDirectories(
                 Path.of("target/failover", servers.getClass().getSimpleName()));

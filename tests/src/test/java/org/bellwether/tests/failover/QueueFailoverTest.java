@@ -33,7 +33,7 @@ class QueueFailoverTest {
             servers.configure();
             run.start(dir);
             if (ClientSettings.CHOSEN == ClientSettings.DEFAULTS) {
-                measure(run, () -> run.runPartitions(servers));
+                measure(run, () -> runOutages(run, servers));
                 return;
             }
             run.runPlannedEvents(() -> {
@@ -46,11 +46,16 @@ class QueueFailoverTest {
             run.awaitLastJobs();
             assertAll(run.applications().stream()
                     .map(each -> () -> check(each, restored.getOrDefault(each, 0))));
-            // Partitions come last, because a node without a quorum is right to answer with errors.
-            run.runPartitions(servers);
+            // These come last, because a node without a quorum is right to answer with errors.
+            runOutages(run, servers);
             run.awaitLastJobs();
             assertAll(run.applications().stream().map(each -> () -> checkNoneLost(each)));
         }
+    }
+
+    private static void runOutages(FailoverRun run, BellwetherServers servers) {
+        run.runFreezes();
+        run.runPartitions(servers);
     }
 
     /// Celery itself puts its unfinished jobs back when a connection closes, and logs their number.
@@ -83,10 +88,10 @@ class QueueFailoverTest {
         }
     }
 
-    private static void measure(FailoverRun run, Runnable partitions) {
+    private static void measure(FailoverRun run, Runnable outages) {
         run.runPlannedEvents(() -> {});
         run.runFailures();
-        partitions.run();
+        outages.run();
         if (ClientSettings.CHOSEN == ClientSettings.DEFAULTS) run.rescueStuckJobs();
         run.awaitLastJobs();
     }

@@ -145,7 +145,7 @@ class BacklogsTest {
 
     /// Returns the jobs that are neither done nor in the store after the failover.
     private Set<String> lostJobs(QueueLibrary library, String state) throws Exception {
-        var program = library.program();
+        var program = library.olderProgram();
         var keys = Keys.of(library);
         var jobs = fill(program, state);
         var worker = cluster.start(program, "work", cluster.ports().getFirst());

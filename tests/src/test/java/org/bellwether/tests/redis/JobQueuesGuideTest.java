@@ -3,7 +3,6 @@ package org.bellwether.tests.redis;
 import static org.bellwether.tests.redis.GuideCluster.NODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,20 +56,8 @@ class JobQueuesGuideTest {
 
     @ParameterizedTest
     @EnumSource
-    void sidekiq6SurvivesTheLossOfEachNode(Way way) throws Exception {
+    void sidekiqSurvivesTheLossOfEachNode(Way way) throws Exception {
         expectJobsDone("sidekiq", QueueLibrary.SIDEKIQ.program(), settingsOfSidekiq(way));
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void sidekiq7SurvivesTheLossOfEachNode(Way way) throws Exception {
-        var root = System.getenv("TEST_TRIXIE");
-        assumeTrue(root != null, "set TEST_TRIXIE to the unpacked ruby-sidekiq of Debian 13");
-        var program = new ArrayList<>(
-                List.of("env", "GEM_HOME=" + root + "/usr/share/rubygems-integration/all",
-                        "RUBYOPT=-r" + cluster.save("version.rb", "gem 'sidekiq', '~> 7.0'")));
-        program.addAll(QueueLibrary.SIDEKIQ.program());
-        expectJobsDone("sidekiq", program, settingsOfSidekiq(way));
     }
 
     @ParameterizedTest
@@ -190,8 +177,8 @@ class JobQueuesGuideTest {
         var added = new ArrayList<String>();
         for (var kind : JobQueuesTest.KINDS) {
             Await.until(producer::text, () -> {
-                // The dot ends the ID, so that none is the beginning of another.
-                var id = kind + "-" + requests++ + ".";
+                // The underscore ends the ID, so that none is the beginning of another.
+                var id = kind + "-" + requests++ + "_";
                 producer.type(id);
                 Await.until(producer::text, () -> producer.text().contains(id));
                 return producer.lines().contains("added " + id) && added.add(id);

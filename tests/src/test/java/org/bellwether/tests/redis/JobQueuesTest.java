@@ -76,12 +76,12 @@ class JobQueuesTest {
 
     @Test
     void withoutRedelivery_celeryLosesOnlyJobsWhosePopGotNoReply() throws Exception {
-        expectJobsDone(QueueLibrary.CELERY.program(), cluster::unansweredPops);
+        expectJobsDone(QueueLibrary.CELERY.olderProgram(), cluster::unansweredPops);
     }
 
     @Test
     void withoutRedelivery_sidekiqLosesOnlyJobsWhosePopGotNoReply() throws Exception {
-        expectJobsDone(QueueLibrary.SIDEKIQ.program(), cluster::unansweredPops);
+        expectJobsDone(QueueLibrary.SIDEKIQ.olderProgram(), cluster::unansweredPops);
     }
 
     private void expectJobsDone(List<String> program, IntSupplier lostMax) {
