@@ -48,6 +48,18 @@ abstract class ComposeFixture {
         Files.writeString(project.resolve(file), text);
     }
 
+    /// Makes an image of this machine's programs and their libraries, so it needs no registry.
+    ///
+    /// @param files   further files and directories of the image
+    /// @param options of `docker import`
+    void importPrograms(String image, String programs, String files, String options) {
+        shell.run("""
+                programs=(%s)
+                libraries=$(ldd "${programs[@]}" | grep -o '/[^ ]* ' | sort -u)
+                tar -chf image.tar %s "${programs[@]}" $libraries
+                docker import %s image.tar %s""".formatted(programs, files, options, image));
+    }
+
     void up(String composeFile) throws IOException {
         write("compose.yaml", composeFile);
         shell.run("docker compose up -d");

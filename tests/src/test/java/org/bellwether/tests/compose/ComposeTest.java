@@ -21,8 +21,11 @@ class ComposeTest extends ComposeFixture {
     private static final String ONE_NODE = "Change one line";
     private static final String THREE_NODES = "Grow into three nodes";
     private static final String REDIS = "localhost/redis:7";
-    private static final String APPLICATION = "docker run --rm --network shop_default"
-            + " --entrypoint redis-cli -e REDISCLI_AUTH=secret " + REDIS + " -e -h redis ";
+    private static final String CLIENT = "docker run --rm --network shop_default"
+            + " --entrypoint redis-cli -e REDISCLI_AUTH=secret " + REDIS + " -e -h ";
+    private static final String APPLICATION = CLIENT + "redis ";
+    private static final String PROXY = "redis-proxy";
+    private static final List<String> NODES = List.of("redis", "redis2", "redis3");
 
     private final List<String> jobs = new ArrayList<>();
 
@@ -31,13 +34,9 @@ class ComposeTest extends ComposeFixture {
     void createRedisImage() throws IOException {
         jobs.clear();
         write(".env", "REDIS_PASSWORD=secret\n");
-        shell.run("""
-                install -d -o 999 -g 999 data
-                programs=(/usr/bin/redis-{server,cli})
-                libraries=$(ldd "${programs[@]}" | grep -o '/[^ ]* ' | sort -u)
-                tar -chf redis.tar data "${programs[@]}" $libraries
-                docker import -c USER=999:999 -c WORKDIR=/data -c 'ENTRYPOINT=["redis-server"]' \\
-                  redis.tar %s""".formatted(REDIS));
+        shell.run("install -d -o 999 -g 999 data");
+        importPrograms(REDIS, "/usr/bin/redis-{server,cli}", "data",
+                "-c USER=999:999 -c WORKDIR=/data -c 'ENTRYPOINT=[\"redis-server\"]'");
     }
 
     @Test
@@ -52,6 +51,8 @@ class ComposeTest extends ComposeFixture {
         shell.run(blocks(THREE_NODES, "sh").getFirst());
         up(blocks(THREE_NODES, "yaml").getFirst());
         failOver();
+        for (var node : List.of("redis1", "redis2", "redis3"))
+            assertContains("role:master", shell.await(CLIENT + node + " info", _ -> true));
         loseVolumes("redis");
         awaitThreeVoters();
         useQueue("volume-lost");
@@ -96,6 +97,100 @@ class ComposeTest extends ComposeFixture {
         assertContains("NOAUTH", shell.run("docker compose exec redis valkey-cli ping"));
         shell.run("docker compose down; docker compose up -d");
         useQueue("second");
+    }
+
+    @Test
+    void theProxyStartsFirst_leavesANodeThatCannotServe_andFindsItAtANewAddress()
+            throws IOException {
+        writeRecipeWithProxy();
+        shell.run("docker compose up -d " + PROXY);
+        assertProxyClosesConnections();
+        shell.run("docker compose up -d --no-recreate");
+        awaitThreeVoters();
+        awaitProxyUses("redis1");
+
+        // Like a machine without power, a paused node closes no connection.
+        startBlockedWorker();
+        shell.run("docker compose pause redis");
+        shell.await("cat worker.log", said -> said.contains("exited"));
+        awaitProxyUses("redis2");
+
+        var address = "docker inspect -f '{{.NetworkSettings.Networks.shop_default.IPAddress}}'"
+                + " shop-redis-1";
+        var oldAddress = shell.run(address);
+        shell.run("docker compose unpause redis; docker rm -f -t 0 shop-redis-1");
+        shell.run("docker run -d --network shop_default --ip " + oldAddress + " " + REDIS);
+        shell.run("docker compose up -d redis");
+        assertNotEquals(oldAddress, shell.run(address));
+        awaitProxyUses("redis1");
+
+        shell.run("docker compose kill redis2 redis3");
+        assertProxyClosesConnections();
+        shell.run("docker compose start redis2 redis3");
+        awaitThreeVoters();
+        awaitProxyUses("redis1");
+        startBlockedWorker();
+        shell.run(CLIENT + PROXY + " rpush queue mail");
+        shell.await("cat worker.log", said -> said.contains("queue\nmail"));
+
+        assertEquals("0", shell.run("docker inspect -f '{{.RestartCount}}' shop-redis-proxy-1"));
+    }
+
+    /// Rspamd resolves a name only at its start.
+    @Test
+    void rspamdLearnsAndClassifiesThroughTheProxy_whileEachNodeIsDead() throws IOException {
+        writeRecipeWithProxy();
+        shell.run("docker compose up -d");
+        awaitThreeVoters();
+        var rspamd = Rspamd.start(this, PROXY, "secret");
+        rspamd.awaitLearning();
+
+        for (var node : NODES) {
+            awaitProxySees(node, "UP");
+            shell.run("docker compose kill " + node);
+            // When the proxy notices, it also closes the connections that still try this node.
+            awaitProxySees(node, "DOWN");
+            rspamd.awaitLearning();
+            rspamd.learnAndClassify();
+            shell.run("docker compose start " + node);
+            awaitThreeVoters();
+        }
+    }
+
+    /// The image has the machine's HAProxy, with the user and the command of the official one.
+    private void writeRecipeWithProxy() throws IOException {
+        write("compose.yaml", blocks(ONE_NODE, "yaml").getFirst());
+        shell.run(blocks(THREE_NODES, "sh").getFirst());
+        write("compose.yaml", blocks(THREE_NODES, "yaml").getFirst());
+        var proxy = blocks("Add a proxy", "yaml").getFirst();
+        write(inline("compose.override"), proxy);
+        shell.run("mkdir -p usr/local/etc/haproxy");
+        importPrograms("docker.io/library/" + matches("image: (\\S+)", proxy).getFirst(),
+                "/usr/sbin/haproxy", "usr", "-c USER=99:99 -c STOPSIGNAL=SIGUSR1"
+                        + " -c 'CMD=[\"haproxy\",\"-W\",\"-db\",\"-f\",\"/usr/local/etc/haproxy/haproxy.cfg\"]'");
+    }
+
+    private void awaitProxySees(String service, String state) {
+        var server = service.equals("redis") ? "redis1" : service;
+        shell.await("docker compose logs %s | grep -oE '/%s is (UP|DOWN)'".formatted(PROXY, server),
+                changes -> changes.endsWith(state));
+    }
+
+    private void awaitProxyUses(String node) {
+        var runId = " info server | grep run_id";
+        var expected = shell.await(CLIENT + node + runId, _ -> true);
+        shell.await(CLIENT + PROXY + runId, expected::equals);
+    }
+
+    /// A node would answer `PING` even without a quorum.
+    private void assertProxyClosesConnections() {
+        shell.await(CLIENT + PROXY + " ping 2>&1 || true",
+                said -> said.contains("closed the connection") || said.contains("reset by peer"));
+    }
+
+    private void startBlockedWorker() {
+        shell.run("(" + CLIENT + PROXY + " blpop queue 0 || echo exited) >worker.log 2>&1 &");
+        shell.await(CLIENT + "redis1 info clients", said -> said.contains("blocked_clients:1"));
     }
 
     private void failOver() throws IOException {
@@ -147,7 +242,7 @@ class ComposeTest extends ComposeFixture {
     }
 
     private static List<String> blocks(String heading, String language) throws IOException {
-        var section = matches("(?s)\n## " + heading + "\n(.*?)\n##", page()).getFirst();
+        var section = matches("(?s)\n###? " + heading + "\n(.*?)\n##", page()).getFirst();
         return matches("(?s)```" + language + "\n(.*?)```", section);
     }
 
