@@ -3,10 +3,9 @@ role, ENV['REDIS_URL'] = ARGV
 require 'sidekiq'
 
 $stdout.sync = true
-Redis.silence_deprecations = true if Sidekiq::VERSION.to_i == 6
 
 class Work
-  include Sidekiq::Worker
+  include Sidekiq::Job
 
   def perform(job) = $stdout.write("done #{job}\n")
 end

@@ -9,18 +9,6 @@ import java.util.stream.Stream;
 /// Measures job libraries and a web process under one setup, on Bellwether and on Redis.
 final class ApplicationComparison {
     private static final int JOBS_IN_FLIGHT = 20;
-    /// The system's packages are installed for this Python, which need not be first on the PATH.
-    private static final String PYTHON = "/usr/bin/python3";
-    private static final List<JobLibrary> LIBRARIES = List.of(
-            new JobLibrary("Sidekiq", "ruby", "sidekiq_load.rb",
-                    List.of("-e", "require 'sidekiq'; puts Sidekiq::VERSION")),
-            new JobLibrary("Celery", PYTHON, "celery_load.py",
-                    List.of("-c", "import celery, redis; print(celery.__version__)")),
-            new JobLibrary("RQ", PYTHON, "rq_load.py",
-                    List.of("-c", "import rq; print(rq.VERSION)")));
-
-    private record JobLibrary(String name, String interpreter, String file,
-            List<String> versionArguments) {}
 
     private ApplicationComparison() {}
 
@@ -54,7 +42,7 @@ final class ApplicationComparison {
                 peers.deployedRedisWithoutTls("Redis, `everysec`", "redis-server", "everysec"));
         var systems = List.of(ours, always, everysec);
         var loads = new ArrayList<>(layout.extraLoads);
-        for (var library : LIBRARIES)
+        for (var library : JobLibrary.ALL)
             loads.addAll(loadsOf(library, options, launcher, systems));
         if (NodeJsScript.canRun())
             loads.addAll(new BullMqLoads(launcher, options.home()).both(BullMqLoads.CLIENTS));
@@ -81,10 +69,8 @@ final class ApplicationComparison {
 
     private static List<Load> loadsOf(JobLibrary library, RunOptions options, Launcher launcher,
             List<ServerGroup> systems) throws IOException {
-        var name = library.name + " "
-                + launcher.version(library.interpreter, library.versionArguments);
-        var program = List.of(library.interpreter,
-                options.home().resolve("bench/jobs").resolve(library.file).toString());
+        var name = library.nameWithVersion(launcher, options.home());
+        var program = library.program(launcher, options.home());
         var applications = new ArrayList<JobApplication>();
         for (var servers : systems)
             applications.add(new JobApplication(launcher, program, servers));

@@ -41,7 +41,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             The servers' data is in --dir, by default data/bench. Their logs stay there, one file for each part.
             It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
             etcd, wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ and ioredis.
-            The part jobs needs Debian's ruby-sidekiq, python3-celery and python3-rq.
+            The parts jobs and zones need Debian: they download Sidekiq, Celery and RQ from its unstable release.
 
             bench/run --loads LOAD,... [--rounds 6] [--seconds 2] [--keys 100000] [--memory-limit 2g] [--dir DIR]
 
