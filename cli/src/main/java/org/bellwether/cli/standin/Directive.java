@@ -26,7 +26,8 @@ record Directive(String name, List<Bytes> values, String origin) {
         throw refusal(values.isEmpty()
                 ? "its value is missing; write \"\" for an empty one"
                 : "it takes one value, and has " + values.size()
-                        + "; quote a value with spaces, and put a comment on a line of its own");
+                        + "; check that no variable is empty, quote a value with spaces, and put a"
+                        + " comment on a line of its own");
     }
 
     String text() {

@@ -45,7 +45,8 @@ public final class DumpSaves {
     /// `INFO`.
     public void onErrorReply(Arguments request) {
         if (request.count() == 0) return;
-        if (request.is(0, "bgsave") || request.is(0, "save"))
+        // The note shows a member's failure on all nodes, and also its end.
+        if ((request.is(0, "bgsave") || request.is(0, "save")) && failureOfMember() == null)
             rejectedAfter = SaveNote.of(store).number();
         isRewriteRejected |= request.is(0, "bgrewriteaof");
     }
@@ -67,7 +68,7 @@ public final class DumpSaves {
                     backupIndex, 0, members);
         }, (outcome, _) -> {
             if (outcome instanceof Outcome.Applied)
-                store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, asked::accept);
+                store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, asked);
             else
                 asked.accept(outcome);
         });
@@ -133,7 +134,10 @@ public final class DumpSaves {
     }
 
     private @Nullable String failure() {
-        if (!isCurrent()) return "this node cannot reach a quorum";
+        return isCurrent() ? failureOfMember() : "this node cannot reach a quorum";
+    }
+
+    private @Nullable String failureOfMember() {
         var note = SaveNote.of(store);
         for (var peer : unfinished(note)) {
             var obstacle = obstacleOf(peer, note);
@@ -160,12 +164,14 @@ public final class DumpSaves {
                 : note.savedSeconds();
     }
 
-    /// Returns the number of revisions that this node's file lacks.
+    /// Returns the number of revisions that this node's file lacks; at least 1 while another node's
+    /// file is older, because a job may skip its save at 0.
     public long unsavedChanges() {
         var mark = file.state().mark();
         long saved = mark != null && mark.cluster().equals(store.cluster().id().toString())
                 ? mark.revision()
                 : 0;
-        return Math.max(0, store.node().revision().number() - saved);
+        return Math.max(unfinished(SaveNote.of(store)).isEmpty() ? 0 : 1,
+                store.node().revision().number() - saved);
     }
 }
