@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.testing.Await;
-import org.bellwether.tests.redis.QueueLibrary;
 
 /// The jobs that one application gets. Their IDs are `KIND-PHASE-NUMBER`. Thread-safe.
 final class JobLoad {
@@ -12,7 +11,6 @@ final class JobLoad {
     private static final String DELAYED = "delayed";
     private static final List<String> KINDS = List.of("plain", DELAYED, "plain", "retried");
     private static final Duration STUCK_AFTER = Duration.ofSeconds(15);
-    private static final int RQ_WAITING_JOBS_MAX = 6;
 
     private record Size(int jobsPerMinute, int backlogJobs) {}
 
@@ -38,16 +36,8 @@ final class JobLoad {
     /// Adds the steady mix of jobs.
     synchronized void onTick(String phase, int tick) {
         int ticksPerJob = 60 * TICKS_PER_SECOND / size.jobsPerMinute();
-        if (tick % ticksPerJob == 0 && !isRqBehind())
+        if (tick % ticksPerJob == 0)
             application.requestJob(nextId(KINDS.get(tick / ticksPerJob % KINDS.size()), phase));
-    }
-
-    /// RQ's only worker needs a process and many round trips for each job. On a busy machine its
-    /// queue would grow without bound, and [#awaitScheduler] would time out behind it.
-    private boolean isRqBehind() {
-        if (application.library() != QueueLibrary.RQ) return false;
-        int lastDone = application.done("").stream().mapToInt(JobLoad::numberOf).max().orElse(0);
-        return nextNumber - lastDone > RQ_WAITING_JOBS_MAX;
     }
 
     void scheduleOne(String phase) {
