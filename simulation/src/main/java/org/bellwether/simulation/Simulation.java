@@ -408,9 +408,12 @@ public final class Simulation {
         return true;
     }
 
-    /// The time to recover begins again as long as a snapshot makes progress.
+    /// The time to recover begins again as long as a snapshot or a backlog of pipelined requests
+    /// makes progress. With the smallest limits, a replica forwards one write per round trip.
     private long extended(long deadline) {
-        return Math.max(deadline, network.snapshotProgressNanos() + HEALING_MAX);
+        long progress = Math.max(network.snapshotProgressNanos(),
+                mixedPipelines == null ? 0 : mixedPipelines.lastReplyNanos());
+        return Math.max(deadline, progress + HEALING_MAX);
     }
 
     private void await(long deadline, String what, BooleanSupplier holds) {

@@ -45,6 +45,11 @@ public final class MixedPipelines {
         return connections.values().stream().allMatch(PipeliningClient::isClosed);
     }
 
+    public long lastReplyNanos() {
+        return connections.values().stream().mapToLong(PipeliningClient::lastReplyNanos).max()
+                .orElse(0);
+    }
+
     /// Checks the data of the interrupted connections, until each read has succeeded. Called at the
     /// end of a run, because a write with an unknown outcome may take effect late.
     public void checkStoredData() {

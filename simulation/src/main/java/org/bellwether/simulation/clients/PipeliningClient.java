@@ -51,6 +51,7 @@ final class PipeliningClient {
     private WireClient connection;
     private int database;
     private boolean hasSentAll;
+    private long lastReplyNanos;
     private boolean isClosed;
     /// Whether the stored data may have a hole, because a write or the connection has failed.
     private boolean needsCheck;
@@ -157,7 +158,12 @@ final class PipeliningClient {
         });
     }
 
+    long lastReplyNanos() {
+        return lastReplyNanos;
+    }
+
     private void onReply(WireReply reply) {
+        lastReplyNanos = world.now();
         var sent = unanswered.removeFirst();
         var request = sent.request;
         if (reply.isFailure()) {
