@@ -16,6 +16,8 @@ final class ZoneLoads {
     static final Duration ROUND_TRIP = Duration.ofMillis(1);
 
     private static final int ZONES = 3;
+    /// Several in each zone, so that the reads of a node overlap.
+    private static final int CLIENTS = 3 * ZONES;
     private static final String VALUE = "x".repeat(200);
     /// In this time, a worker's pop reaches the leader, and its last job is confirmed.
     private static final Duration WORKER_PAUSE = Duration.ofMillis(8);
@@ -37,10 +39,10 @@ final class ZoneLoads {
     }
 
     private static Load.Speed runPages(ServerGroup servers, Duration time, int reads, int writes) {
-        try (var threads = Executors.newFixedThreadPool(ZONES)) {
-            var running = IntStream.range(0, ZONES)
-                    .mapToObj(zone -> CompletableFuture.supplyAsync(() -> {
-                        try (var line = servers.connect(zone)) {
+        try (var threads = Executors.newFixedThreadPool(CLIENTS)) {
+            var running = IntStream.range(0, CLIENTS)
+                    .mapToObj(client -> CompletableFuture.supplyAsync(() -> {
+                        try (var line = servers.connect(client % ZONES)) {
                             return repeatPage(line, time, reads, writes);
                         } catch (IOException failed) {
                             throw new UncheckedIOException(failed);
@@ -48,7 +50,7 @@ final class ZoneLoads {
                     }, threads)).toList();
             var speeds = running.stream().map(CompletableFuture::join).toList();
             return new Load.Speed(speeds.stream().mapToLong(Load.Speed::requests).sum(),
-                    ZONES / speeds.stream().mapToDouble(each -> 1 / each.perSecond()).sum(),
+                    CLIENTS / speeds.stream().mapToDouble(each -> 1 / each.perSecond()).sum(),
                     Double.NaN);
         }
     }
