@@ -13,6 +13,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.exporting.DumpFile;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.session.SaveNote.Stage;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +69,7 @@ public final class DumpSaves {
                     backupIndex, 0, members);
         }, (outcome, _) -> {
             if (outcome instanceof Outcome.Applied)
-                store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, asked);
+                store.awaitCaughtUp(Consistency.LINEARIZABLE, RespBounds.TIMEOUT, asked);
             else
                 asked.accept(outcome);
         });
