@@ -43,7 +43,8 @@ final class ChartSurface {
         if (rule.get("$ref") instanceof String target)
             add(path, child(child(schema, "definitions"), target.replace("#/definitions/", "")));
         items(rule, "type").forEach(type -> lines.add(path + " takes " + type));
-        items(rule, "enum").forEach(choice -> lines.add(path + " may be " + choice));
+        for (var choice : items(rule, "enum"))
+            lines.add(path + " may be " + ("".equals(choice) ? "\"\"" : choice));
         addChildren(path + ".", rule);
     }
 
