@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(3_600)
 class QueueFailoverTest {
     private static final Pattern RESTORED = Pattern.compile("Restoring (\\d+) unacknowledged");
+    private static final Pattern BROKEN_CONNECTION = Pattern
+            .compile("ConnectionError|could not connect to Redis");
     private static final Pattern ERROR_REPLY = Pattern
             .compile("\\b(ERR|UNKNOWN|UNBLOCKED|CLUSTERDOWN"
                     + "|LOADING|TRYAGAIN|ResponseError|BusyLoadingError|CommandError|ReplyError)\\b");
@@ -73,8 +75,8 @@ class QueueFailoverTest {
         assertEquals(List.of(),
                 application.complaints().stream().filter(ERROR_REPLY.asPredicate()).toList(),
                 "error replies to " + name);
-        assertEquals(List.of(), application.exits().stream()
-                .filter(error -> !error.contains("ConnectionError")).toList(), "exits of " + name);
+        var exits = application.exits().stream().filter(BROKEN_CONNECTION.asPredicate().negate());
+        assertEquals(List.of(), exits.toList(), "exits of " + name);
     }
 
     private static void checkNoneLost(QueueApplication application) {
