@@ -44,7 +44,7 @@ final class ChartSurface {
             add(path, child(child(schema, "definitions"), target.replace("#/definitions/", "")));
         items(rule, "type").forEach(type -> lines.add(path + " takes " + type));
         for (var choice : items(rule, "enum"))
-            lines.add(path + " may be " + ("".equals(choice) ? "\"\"" : choice));
+            lines.add(path + " may be " + (String.valueOf(choice).isEmpty() ? "\"\"" : choice));
         addChildren(path + ".", rule);
     }
 
