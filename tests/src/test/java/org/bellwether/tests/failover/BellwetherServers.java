@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.config.StartException;
 import org.bellwether.testing.Await;
+import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.FaultyDisks;
 import org.bellwether.tests.harness.PeerRelays;
 import org.bellwether.tests.harness.TestCluster;
@@ -22,6 +26,8 @@ final class BellwetherServers implements ReplicatedServers {
     private final FaultyDisks disks;
     private final TestCluster cluster;
     private final Path caFile;
+    /// The output of the processes that have ended, by node.
+    private final Map<Integer, List<String>> output = new TreeMap<>();
 
     BellwetherServers(Path dir) throws IOException, StartException {
         disks = new FaultyDisks(dir);
@@ -102,8 +108,14 @@ final class BellwetherServers implements ReplicatedServers {
 
     @Override
     public void restart(int node) {
+        var process = cluster.process(node);
         cluster.awaitExit(node);
+        keepOutput(node, process);
         cluster.start(node);
+    }
+
+    private void keepOutput(int node, BellProcess process) {
+        output.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(process.lines());
     }
 
     @Override
@@ -144,7 +156,10 @@ final class BellwetherServers implements ReplicatedServers {
 
     @Override
     public void close() throws IOException {
+        cluster.processes().forEach(this::keepOutput);
         cluster.close();
         network.close();
+        for (var each : output.entrySet())
+            Files.write(logs().resolve("n" + each.getKey() + ".log"), each.getValue());
     }
 }

@@ -259,8 +259,7 @@ final class FailoverRun implements AutoCloseable {
                 FailoverReport.byPhase(applications,
                         List.of(HANDOVERS, RESTARTS, STALLS, PAUSES, KILLS, FREEZES, PARTITIONS)));
         System.out.print(FailoverReport.totals(applications));
-        var logs = Files.createDirectories(
-                Path.of("target/failover", servers.getClass().getSimpleName()));
+        var logs = servers.logs();
         for (var each : applications)
             Files.write(logs.resolve(each.name() + ".log"), each.output().toList());
     }

@@ -128,12 +128,15 @@ public final class QueueApplication implements AutoCloseable {
                 .toList();
     }
 
-    /// Returns the last error of each worker that has exited.
+    /// Returns, for each worker that has exited, what it printed after its last finished job. The
+    /// last error alone would not name the cause, because a worker's cleanup can fail too.
     synchronized List<String> exits() {
-        return exitedWorkers.stream()
-                .map(worker -> worker.lines().reversed().stream()
-                        .filter(line -> line.contains("Error")).findFirst().orElse("no error"))
-                .toList();
+        return exitedWorkers.stream().map(QueueApplication::lastWords).toList();
+    }
+
+    private static String lastWords(BellProcess worker) {
+        return String.join("\n", worker.lines().reversed().stream()
+                .takeWhile(SUCCESS.asMatchPredicate().negate()).toList().reversed());
     }
 
     /// Returns the output of all programs without their reports of success.

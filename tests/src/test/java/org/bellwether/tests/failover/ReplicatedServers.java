@@ -1,6 +1,7 @@
 package org.bellwether.tests.failover;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.frontend.tls.InitialSecurity;
@@ -37,6 +38,11 @@ interface ReplicatedServers extends AutoCloseable {
 
     /// Blocks the fsyncs of a server while `meanwhile` runs.
     void stallDisk(int node, Runnable meanwhile);
+
+    /// Returns the directory for the output of the run's programs, and creates it.
+    default Path logs() throws IOException {
+        return Files.createDirectories(Path.of("target/failover", getClass().getSimpleName()));
+    }
 
     @Override
     void close() throws IOException;
