@@ -43,30 +43,6 @@
       <artifactId>lettuce-core</artifactId>
       <version>${lettuce.version}</version>
     </dependency>
-    <!-- The engine we did not take, for the comparison by which that decision (ADR 5) can be measured again; 21 MB,
-         most of it a Netty, gRPC and protobuf under names of its own, which so do not meet ours. -->
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-netty</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <!-- Without it a server of Ratis does not start. -->
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
-      <scope>runtime</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -102,18 +78,6 @@
             </configuration>
           </execution>
           <!-- For bench/run. -->
-          <execution>
-            <id>ratis</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <includeGroupIds>org.apache.ratis</includeGroupIds>
-              <outputDirectory>${project.build.directory}/ratis</outputDirectory>
-            </configuration>
-          </execution>
           <execution>
             <id>lettuce</id>
             <phase>package</phase>

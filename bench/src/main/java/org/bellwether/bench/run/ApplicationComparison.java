@@ -45,7 +45,7 @@ final class ApplicationComparison {
         for (var library : JobLibrary.ALL)
             loads.addAll(loadsOf(library, options, launcher, systems));
         if (NodeJsScript.canRun())
-            loads.addAll(new BullMqLoads(launcher, options.home()).both(BullMqLoads.CLIENTS));
+            loads.addAll(new BullMqLoads(launcher, options.home()).both());
         loads.addAll(new WebLoads(launcher, options.home()).onReplica());
         var turns = new Turns();
         for (var servers : systems)

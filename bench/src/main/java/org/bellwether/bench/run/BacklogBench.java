@@ -67,6 +67,8 @@ final class BacklogBench {
     private void measure(NodeCgroups cgroups, ResultPage page) throws IOException {
         nodes.addPrefix(cgroups::prefix);
         var servers = nodes.startDeployed("the cluster");
+        // The clients poll this queue, which `redeliver-auto` would not protect.
+        nodes.admin("config", "redeliver-prefixes", BacklogClients.QUEUE);
         processes.addAll(servers.processes());
         int backedUp;
         try (var clients = new BacklogClients(servers, REPLACED_NODE)) {

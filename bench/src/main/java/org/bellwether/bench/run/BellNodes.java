@@ -60,8 +60,8 @@ final class BellNodes {
                 .toList();
     }
 
-    /// Starts the nodes as the manual says for production: with TLS, a login and redelivery for all
-    /// queues. Their disks are slowed, and the clients are spread over all nodes.
+    /// Starts the nodes as the manual says for production: with TLS, a login and redelivery.
+    /// Their disks are slowed, and the clients are spread over all nodes.
     ServerGroup startDeployed(String name) {
         startDeployedWithoutTls(name);
         return secure(name);
@@ -72,7 +72,7 @@ final class BellNodes {
         addPrefix(_ -> disk.prefix());
         spreadsClients = true;
         startAll(name);
-        admin("config", "redeliver-all", "yes");
+        admin("config", "redeliver-auto", "yes");
         return group(name, 0);
     }
 

@@ -6,12 +6,9 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.DoubleStream;
 
 /// Runs the parts of the benchmark one after the other, each with servers of its own.
 public final class BenchRun {
-    private static final int STARTS = 5;
-
     private BenchRun() {}
 
     /// @param args the checkout, and then the [options][RunOptions#USAGE]
@@ -79,22 +76,12 @@ public final class BenchRun {
             case REDIS -> new RedisComparison(options, launcher).measure(page);
             case SWEEP -> CommandSweep.measure(options, launcher, page);
             case JOBS -> ApplicationComparison.measure(options, launcher, page);
-            case STEADY -> new SteadyBench(options.steady()).measure(options, launcher, page);
-            case POSTGRES -> PostgresComparison.measure(options, launcher, page);
-            case WARMUP -> WarmUpBench.measure(options, launcher, page);
-            case WATCH -> WatchBench.measure(options, launcher, page);
             case GRPC -> GrpcComparison.measure(options, launcher, page);
-            case HTTP -> new HttpComparison(options, launcher).measure(page);
-            case SIZE -> SizeBench.measure(options, launcher, page);
             case IMPORT -> ImportBench.measure(options, launcher, page);
             case BACKLOG -> BacklogBench.measure(options, launcher, page);
             case ZONES -> ApplicationComparison.measureAcrossZones(options, launcher, page);
             case FAILOVER -> FailoverBench.measure(options, launcher, page);
             case SLOWDISK -> new SlowDiskBench(launcher).measure(options, page);
-            case START -> measureStart(options, launcher, page);
-            case CONNECT -> ConnectBench.measure(options, launcher, page);
-            case IDLE -> IdleBench.measure(options, launcher, page);
-            case RATIS -> RatisComparison.measure(options, launcher, page);
         }
     }
 
@@ -119,19 +106,6 @@ public final class BenchRun {
         page.put("rounds", options.rounds());
         page.put("full", options.full());
         page.put("brief", options.brief());
-        page.put("limit", BellNodes.MEMORY_LIMIT);
         return page;
-    }
-
-    private static void measureStart(RunOptions options, Launcher launcher, ResultPage page) {
-        var seconds = new double[STARTS];
-        for (int i = 0; i < STARTS; i++) {
-            var nodes = new BellNodes(launcher, options.home());
-            long began = System.nanoTime();
-            var process = nodes.start(0, List.of("--new"));
-            seconds[i] = (System.nanoTime() - began) / 1e9;
-            process.destroyForcibly().onExit().join();
-        }
-        page.put("start", ResultTable.tenths(Spread.of(DoubleStream.of(seconds))));
     }
 }

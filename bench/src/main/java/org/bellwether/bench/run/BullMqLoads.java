@@ -13,26 +13,20 @@ final class BullMqLoads {
 
     private final NodeJsScript script;
 
-    /// @param arguments those of the script
-    BullMqLoads(Launcher launcher, Path home, Object... arguments) throws IOException {
-        this.script = new NodeJsScript(launcher, home, "bullmq.js", arguments);
+    BullMqLoads(Launcher launcher, Path home) throws IOException {
+        this.script = new NodeJsScript(launcher, home, "bullmq.js");
     }
 
     /// Returns a load that adds jobs, and one that finishes all of them.
-    List<Load> both(int clients) {
-        return both(clients, Integer.MAX_VALUE);
+    List<Load> both() {
+        return List.of(load("added"), load("finished"));
     }
 
-    List<Load> both(int clients, int jobsMax) {
-        return List.of(load("added", clients, jobsMax), load("finished", clients, jobsMax));
-    }
-
-    private Load load(String mode, int clients, int jobsMax) {
-        var name = clients == 1 ? "BullMQ, " + mode + ", one client" : "BullMQ, jobs " + mode;
-        return new Load(name, (servers, time, _) -> {
+    private Load load(String mode) {
+        return new Load("BullMQ, jobs " + mode, (servers, time, _) -> {
             var ports = servers.ports().stream().map(String::valueOf)
                     .collect(Collectors.joining(","));
-            return script.runTurn(servers, mode, time.toMillis(), jobsMax, clients, ports);
+            return script.runTurn(servers, mode, time.toMillis(), CLIENTS, ports);
         });
     }
 }

@@ -102,17 +102,6 @@ final class GrpcLoad {
         flush(link);
     }
 
-    /// Returns all that a client sends on a new connection for one call, whose answers then keep coming.
-    static byte[] openCall(String path, Message request) {
-        var load = new GrpcLoad(path, _ -> request);
-        load.greet();
-        load.frame(0, SETTINGS, END, 0);
-        load.request(request, 1, 0);
-        var bytes = new byte[load.out.flip().remaining()];
-        load.out.get(bytes);
-        return bytes;
-    }
-
     private void greet() {
         out.put(PREFACE);
         frame(Short.BYTES + Integer.BYTES, SETTINGS, 0, 0).putShort(INITIAL_WINDOW)
@@ -129,13 +118,13 @@ final class GrpcLoad {
         link.stream += 2;
         link.hasMessage = false;
         link.sentNanos = System.nanoTime();
-        request(message, link.stream, END);
+        request(message, link.stream);
     }
 
-    private void request(Message message, int stream, int flags) {
+    private void request(Message message, int stream) {
         var bytes = message.toByteArray();
         frame(headers.length, HEADERS, END_HEADERS, stream).put(headers);
-        frame(5 + bytes.length, DATA, flags, stream).put((byte) 0).putInt(bytes.length).put(bytes);
+        frame(5 + bytes.length, DATA, END, stream).put((byte) 0).putInt(bytes.length).put(bytes);
     }
 
     private void flush(Link link) throws IOException {

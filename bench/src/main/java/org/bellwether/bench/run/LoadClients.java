@@ -85,10 +85,6 @@ final class LoadClients implements AutoCloseable {
         }
     }
 
-    boolean hasFailed() {
-        return failure.isDone();
-    }
-
     /// Runs a task on the clients' thread.
     void execute(Runnable task) {
         loop.execute(task);

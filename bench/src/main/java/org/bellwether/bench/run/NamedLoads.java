@@ -22,7 +22,7 @@ final class NamedLoads {
             throws IOException {
         if (name.equals("web")) return new WebLoads(launcher, options.home()).all();
         if (name.equals("bullmq"))
-            return new BullMqLoads(launcher, options.home()).both(BullMqLoads.CLIENTS);
+            return new BullMqLoads(launcher, options.home()).both();
         var clients = RedisLoads.Clients.MANY;
         if (name.endsWith("-pipelined")) clients = RedisLoads.Clients.PIPELINED;
         if (name.endsWith("-alone")) clients = RedisLoads.Clients.ONE;

@@ -12,8 +12,7 @@ import java.util.stream.Collectors;
 
 /// A load generator in JavaScript. One process serves all turns, so that it stays warm.
 final class NodeJsScript {
-    private static final List<String> PACKAGES = List.of("bullmq@6.9.0", "ioredis@5.8.2",
-            "pg@8.16.3");
+    private static final List<String> PACKAGES = List.of("bullmq@6.9.0", "ioredis@5.8.2");
 
     private final String file;
     private final Process process;
@@ -21,15 +20,14 @@ final class NodeJsScript {
     /// Installs the libraries, unless an earlier run has done so.
     ///
     /// @param file in the directory `bench`
-    NodeJsScript(Launcher launcher, Path home, String file, Object... arguments)
-            throws IOException {
+    NodeJsScript(Launcher launcher, Path home, String file) throws IOException {
         var packages = home.resolve("bench/target").resolve(String.join("-", PACKAGES));
         if (!Files.exists(packages.resolve("package-lock.json")))
             launcher.run("npm", "install", "--prefix", packages, "--ignore-scripts", "--no-audit",
                     "--no-fund", PACKAGES);
         this.file = file;
         this.process = launcher.startPiped("env", "NODE_PATH=" + packages.resolve("node_modules"),
-                "node", home.resolve("bench").resolve(file), List.of(arguments));
+                "node", home.resolve("bench").resolve(file));
     }
 
     static boolean canRun() {

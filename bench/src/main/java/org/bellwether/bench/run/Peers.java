@@ -116,17 +116,6 @@ final class Peers {
         return new ServerGroup(name, List.of(port), processes, login, false);
     }
 
-    ServerGroup ratis(String name) {
-        int peer = launcher.newPorts();
-        int resp = launcher.newPorts();
-        var nodes = IntStream.rangeClosed(1, 3).mapToObj(i -> launcher.start(java(),
-                "org.bellwether.bench.ratis.RatisNode", i, launcher.newFolder(), peer, resp,
-                "netty"))
-                .toList();
-        int leader = leaderAmong(name, nodes, "leads");
-        return new ServerGroup(name, resp + 1 + leader, leaderFirst(nodes, leader), true);
-    }
-
     ServerGroup etcd(String name) {
         int client = launcher.newPorts();
         int peer = launcher.newPorts();

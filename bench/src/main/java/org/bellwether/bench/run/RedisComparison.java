@@ -4,112 +4,64 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.bellwether.bench.run.RedisLoads.Clients;
 
-/// Measures Redis clients on Bellwether and on Redis as they are deployed, and what TLS costs each.
-///
-/// The web process is compared without TLS. Redis reads one TLS record from a connection between
-/// two fsyncs, so with TLS, a shared connection would flatter Bellwether.
+/// Measures single Redis commands on Bellwether and on Redis, as they are deployed.
 final class RedisComparison {
     private final RunOptions options;
     private final Launcher launcher;
     private final Turns turns = new Turns();
-    private final List<Load> strings = RedisLoads.strings(Clients.MANY);
-    private final List<Load> pipelinedStrings = RedisLoads.strings(Clients.PIPELINED);
-    private final WebLoads web;
-    private final List<Load> jobs = new ArrayList<>();
-    private final List<Load> jobsOfOneClient = new ArrayList<>();
-    /// The usual loads of applications, which get most of the time.
-    private final List<Load> usual = new ArrayList<>();
-    private final List<Load> rare = new ArrayList<>();
 
-    /// Systems that are compared with each other: either all have TLS, or none has.
-    private record Systems(ServerGroup ours, ServerGroup redis, List<ServerGroup> others) {
-        List<ServerGroup> besideRedis() {
-            return concat(List.of(ours), others);
-        }
-
-        List<LoadRow> rows(List<Load> loads) {
-            return loads.stream().map(load -> new LoadRow(load, this)).toList();
-        }
-    }
-
-    private record LoadRow(Load load, Systems systems) {}
-
-    private interface PeerStarter {
-        ServerGroup start(String name, String program, String sync);
-    }
-
-    RedisComparison(RunOptions options, Launcher launcher) throws IOException {
+    RedisComparison(RunOptions options, Launcher launcher) {
         this.options = options;
         this.launcher = launcher;
-        this.web = new WebLoads(launcher, options.home());
-        if (NodeJsScript.canRun()) {
-            var bullMq = new BullMqLoads(launcher, options.home());
-            jobs.addAll(bullMq.both(BullMqLoads.CLIENTS));
-            jobsOfOneClient.addAll(bullMq.both(1));
-        }
-        usual.addAll(jobs);
-        usual.addAll(List.of(RedisLoads.sidekiq(), RedisLoads.readerBesideWriters()));
-        usual.addAll(strings);
-        usual.addAll(RedisLoads.collectionsAndScript(Clients.MANY));
-        rare.addAll(pipelinedStrings);
-        rare.add(RedisLoads.zadd(Clients.PIPELINED));
-        rare.addAll(RedisLoads.strings(Clients.ONE));
     }
 
     void measure(ResultPage page) throws IOException {
+        var nodes = new BellNodes(launcher, options.home(), BellNodes.DEPLOYED_MEMORY_LIMIT);
+        var ours = nodes.startDeployed("Bellwether");
         var peers = new Peers(launcher);
-        var nodes = newNodes();
-        var plainNodes = newNodes();
-        var secure = startPeers(nodes.startDeployed("Bellwether"), peers::deployedRedis, "");
-        var plain = startPeers(plainNodes.startDeployedWithoutTls("Bellwether without TLS"),
-                peers::deployedRedisWithoutTls, " without TLS");
-        rare.add(RedisLoads.setAndWait().replacedFor(secure.ours, strings.getFirst()));
-        schedule(secure, plain);
-        turns.run(nodes, plainNodes);
-        if (nodes.hadElection() || plainNodes.hadElection())
-            System.err.println("warning: there was an election, so the roles may have changed");
-
-        var usualRows = concat(plain.rows(web.all()), secure.rows(usual));
-        var rows = concat(usualRows, secure.rows(rare));
-        page.put("redis", launcher.version("redis-server", "--version"));
-        page.put("clients", BullMqLoads.CLIENTS);
-        page.put("rates", rates(secure.besideRedis(), rows));
-        page.put("costs", costs(usualRows));
-        page.put("tls", costOfTls(secure, plain));
-        page.put("records", librariesByTls(secure.ours, secure.redis, plain.redis));
-        page.putChart("rates.svg", chart("Throughput", rows, Turns.Sample::perSecond));
-        page.putChart("latency.svg", chart("p99", rows, Turns.Sample::p99Millis));
-    }
-
-    private void schedule(Systems secure, Systems plain) throws IOException {
-        for (var servers : List.of(secure.ours, secure.redis))
-            add(servers, usual, concat(rare, concat(jobsOfOneClient, web.onReplica())));
-        for (var servers : secure.others)
-            add(servers, List.of(), concat(usual, rare));
-        add(plain.ours, concat(web.all(), strings), pipelinedStrings);
-        add(plain.redis, concat(web.all(), concat(jobs, strings)),
-                concat(pipelinedStrings, jobsOfOneClient));
-        for (var servers : plain.others)
-            add(servers, List.of(), web.all());
-    }
-
-    private BellNodes newNodes() {
-        return new BellNodes(launcher, options.home(), BellNodes.DEPLOYED_MEMORY_LIMIT);
-    }
-
-    private Systems startPeers(ServerGroup ours, PeerStarter starter, String nameSuffix) {
-        var redis = starter.start("Redis" + nameSuffix, "redis-server", "always");
+        var redis = peers.deployedRedis("Redis", "redis-server", "always");
         var others = new ArrayList<ServerGroup>();
         if (Launcher.isInstalled("valkey-server")) {
             var name = "Valkey " + launcher.version("valkey-server", "--version");
-            others.add(starter.start(name + nameSuffix, "valkey-server", "always"));
+            others.add(peers.deployedRedis(name, "valkey-server", "always"));
         }
-        others.add(starter.start("Redis, `everysec`" + nameSuffix, "redis-server", "everysec"));
-        return new Systems(ours, redis, others);
+        others.add(peers.deployedRedis("Redis, `everysec`", "redis-server", "everysec"));
+
+        var usual = usualLoads();
+        var rare = rareLoads(ours);
+        var all = concat(usual, rare);
+        add(ours, usual, rare);
+        add(redis, usual, rare);
+        for (var servers : others)
+            add(servers, List.of(), all);
+        turns.run(nodes);
+        if (nodes.hadElection())
+            System.err.println("warning: there was an election, so the roles may have changed");
+
+        page.put("redis", launcher.version("redis-server", "--version"));
+        page.put("rates", table(all, redis, concat(List.of(ours), others)));
+        page.putChart("rates.svg", chart(all, ours, redis));
+    }
+
+    /// The usual loads of applications, which get most of the time.
+    private static List<Load> usualLoads() {
+        var loads = new ArrayList<>(
+                List.of(RedisLoads.sidekiq(), RedisLoads.readerBesideWriters()));
+        loads.addAll(RedisLoads.strings(Clients.MANY));
+        loads.addAll(RedisLoads.collectionsAndScript(Clients.MANY));
+        return loads;
+    }
+
+    private static List<Load> rareLoads(ServerGroup ours) {
+        var loads = new ArrayList<>(RedisLoads.strings(Clients.PIPELINED));
+        loads.add(RedisLoads.zadd(Clients.PIPELINED));
+        loads.addAll(RedisLoads.strings(Clients.ONE));
+        var set = RedisLoads.strings(Clients.MANY).getFirst();
+        loads.add(RedisLoads.setAndWait().replacedFor(ours, set));
+        return loads;
     }
 
     private void add(ServerGroup servers, List<Load> full, List<Load> brief) throws IOException {
@@ -119,75 +71,37 @@ final class RedisComparison {
         turns.add(servers, brief, options.brief());
     }
 
-    private ResultTable rates(List<ServerGroup> columns, List<LoadRow> rows) {
-        var table = new ResultTable(Stream
-                .concat(Stream.of("load", "Redis /s"), columns.stream().map(ServerGroup::name))
-                .toList());
-        for (var row : rows) {
-            var load = row.load;
-            var redis = row.systems.redis;
+    /// @param columns begin with Bellwether
+    private ResultTable table(List<Load> loads, ServerGroup redis, List<ServerGroup> columns) {
+        var headings = new ArrayList<>(List.of("load", "Redis /s"));
+        columns.forEach(servers -> headings.add(servers.name()));
+        headings.addAll(List.of("p99 of Bellwether, ms", "of Redis"));
+        var table = new ResultTable(headings);
+        for (var load : loads) {
             var cells = new ArrayList<>(List.of(load.name(),
                     ResultTable.whole(turns.figure(redis, load, Turns.Sample::perSecond))));
-            for (var each : row.systems.besideRedis())
-                cells.add(throughput(each, redis, load));
-            table.add(cells);
-        }
-        return table;
-    }
-
-    private ResultTable costs(List<LoadRow> rows) {
-        var table = new ResultTable("load", "p99, ms", "Redis", "loop, µs", "Redis", "all, µs",
-                "Redis");
-        List<ToDoubleFunction<Turns.Sample>> figures = List.of(Turns.Sample::p99Millis,
-                Turns.Sample::loopMicros, Turns.Sample::micros);
-        for (var row : rows) {
-            var load = row.load;
-            var cells = new ArrayList<>(List.of(load.name()));
-            for (var figure : figures) {
-                cells.add(ResultTable.tenths(turns.figure(row.systems.ours, load, figure)));
-                cells.add(ResultTable.tenths(turns.figure(row.systems.redis, load, figure)));
+            for (var servers : columns) {
+                var ratio = turns.ratio(servers, redis, load, Turns.Sample::perSecond);
+                cells.add(ResultTable.hundredths(ratio));
             }
+            for (var servers : List.of(columns.getFirst(), redis))
+                cells.add(ResultTable.tenths(turns.figure(servers, load, Turns.Sample::p99Millis)));
             table.add(cells);
         }
         return table;
     }
 
-    private ResultTable costOfTls(Systems secure, Systems plain) {
-        var table = new ResultTable("load", "Bellwether", "Redis");
-        for (var load : concat(strings, pipelinedStrings)) {
-            table.add(load.name(), throughput(secure.ours, plain.ours, load),
-                    throughput(secure.redis, plain.redis, load));
+    private String chart(List<Load> loads, ServerGroup ours, ServerGroup redis) {
+        var bars = new LinkedHashMap<String, Double>();
+        for (var load : loads) {
+            double ratio = turns.ratio(ours, redis, load, Turns.Sample::perSecond).median();
+            if (!Double.isNaN(ratio)) bars.put(load.name(), ratio);
         }
-        return table;
-    }
-
-    private ResultTable librariesByTls(ServerGroup ours, ServerGroup redis,
-            ServerGroup plainRedis) {
-        var table = new ResultTable("load", "Redis without TLS /s", "Redis with TLS",
-                "Bellwether with TLS");
-        for (var load : concat(web.onReplica(), concat(jobs, jobsOfOneClient))) {
-            table.add(load.name(),
-                    ResultTable.whole(turns.figure(plainRedis, load, Turns.Sample::perSecond)),
-                    throughput(redis, plainRedis, load), throughput(ours, plainRedis, load));
-        }
-        return table;
-    }
-
-    private String throughput(ServerGroup servers, ServerGroup base, Load load) {
-        return ResultTable.hundredths(turns.ratio(servers, base, load, Turns.Sample::perSecond));
+        return RatioChart.svg("Throughput of Bellwether, as a multiple of that of Redis",
+                "Redis, appendfsync always", bars);
     }
 
     private static <T> List<T> concat(List<T> first, List<T> second) {
         return Stream.concat(first.stream(), second.stream()).toList();
-    }
-
-    private String chart(String name, List<LoadRow> rows, ToDoubleFunction<Turns.Sample> figure) {
-        var bars = new LinkedHashMap<String, Double>();
-        for (var row : rows) {
-            var ratio = turns.ratio(row.systems.ours, row.systems.redis, row.load, figure);
-            if (!Double.isNaN(ratio.median())) bars.put(row.load.name(), ratio.median());
-        }
-        var title = name + " of Bellwether, as a multiple of that of Redis";
-        return RatioChart.svg(title, "Redis, appendfsync always", bars);
     }
 }

@@ -21,26 +21,24 @@ import org.jspecify.annotations.Nullable;
 /// @param sweep   the cases of `--sweep`; empty in any other run
 /// @param setting the name and value of a cluster setting for this checkout; empty for none
 /// @param turn    for how long one system gets one load
-/// @param steady  for how long one system gets the fixed rate
 /// @param keys    in the parts with much data
 /// @param dir     for the data of all servers, on the disk to be measured
-/// @param out     gets the page and the charts
+/// @param out     gets the page and the chart
 record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<String> loads,
         List<SweepCase> sweep, List<String> setting, String memoryLimit, int rounds, Duration turn,
-        Duration steady, int keys, Path dir, Path out) {
+        int keys, Path dir, Path out) {
     static final String USAGE = """
             bench/run [--only PART,...] [--rounds 5] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
-                      [--steady-seconds 600]
 
             Builds this checkout and measures it beside the peers on the PATH, in about 90 minutes. The parts are
             %s.
             Each part replaces its own sections of RESULTS.md and keeps the others. A whole run writes to bench,
             and one with --only to bench/target. To continue a run, use --only with --out bench.
             --rounds and --seconds are for the main figures; the others get about half of each.
-            --keys is for the parts size and backlog; import copies a fifth of them.
+            --keys is for the part backlog; import copies a fifth of them.
             The servers' data is in --dir, by default data/bench. Their logs stay there, one file for each part.
             It needs Linux, cc, openssl, redis-benchmark, and redis-server with TLS. Optional: valkey-server,
-            etcd, wrk, strace, PostgreSQL's server programs, and node with npm for BullMQ and ioredis.
+            etcd, strace, and node with npm for BullMQ and ioredis.
             The parts jobs and zones need Debian: they download Sidekiq, Celery and RQ from its unstable release.
 
             bench/run --loads LOAD,... [--rounds 6] [--seconds 2] [--keys 100000] [--memory-limit 2g] [--dir DIR]
@@ -66,7 +64,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
             .formatted(Part.names(List.of(Part.values())), CommitComparison.USUAL_LOADS);
 
     enum Part {
-        REDIS, SWEEP, JOBS, STEADY, WARMUP, CONNECT, IDLE, FAILOVER, SLOWDISK, START, ZONES, POSTGRES, RATIS, HTTP, GRPC, WATCH, SIZE, IMPORT, BACKLOG;
+        JOBS, ZONES, FAILOVER, SLOWDISK, REDIS, SWEEP, GRPC, IMPORT, BACKLOG;
 
         /// Returns the value of `--only` for these parts.
         static String names(List<Part> parts) {
@@ -88,7 +86,7 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
     /// @throws IllegalArgumentException with a message for the user
     static RunOptions parse(Path home, List<String> arguments) throws IOException {
         boolean compares = arguments.contains("--compare") || arguments.contains("--loads");
-        var ofThisMode = compares ? "loads|memory-limit" : "only|out|steady-seconds";
+        var ofThisMode = compares ? "loads|memory-limit" : "only|out";
         if (arguments.contains("--compare")) ofThisMode += "|compare|setting";
         var known = arguments.contains("--sweep")
                 ? "sweep|memory-limit"
@@ -116,7 +114,6 @@ record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<Str
                 given.getOrDefault("--memory-limit", BellNodes.DEPLOYED_MEMORY_LIMIT),
                 number(given, "--rounds", compares ? 6 : 5),
                 Duration.ofSeconds(number(given, "--seconds", 2)),
-                Duration.ofSeconds(number(given, "--steady-seconds", 600)),
                 number(given, "--keys", compares ? RedisLoads.KEYS : 10_000_000),
                 folder(given, "--dir", home.resolve("data/bench")),
                 folder(given, "--out", home.resolve(only == null ? "bench" : "bench/target")));
