@@ -3,12 +3,18 @@
 # time, the part, the commit, the result (passed, failed or not-run), the seconds, and the reason.
 # The records of several machines can be concatenated.
 
+# Runs go into a file that Git ignores, so that they leave the checkout unchanged.
 results_file=.ci/results.tsv
+# The runs that were saved for other clones.
+saved_file=.ci/saved-results.tsv
 
-# Prints the current commit, or nothing if the files differ from it.
+# Prints the current commit, or nothing if the files differ from it. A commit that only saves
+# results stands for its parent.
 clean_commit() {
-    local changes
-    if changes="$(git status --porcelain 2>/dev/null)" && [ -z "$changes" ]; then git rev-parse HEAD; fi
+    local changes commit=HEAD
+    changes="$(git status --porcelain 2>/dev/null)" && [ -z "$changes" ] || return 0
+    while [ "$(git diff --name-only "$commit~" "$commit" -- 2>/dev/null)" = "$saved_file" ]; do commit+="~"; done
+    git rev-parse "$commit"
 }
 
 # Git's own message explains a missing repository, or one of another user.
@@ -18,12 +24,24 @@ require_repository() {
 
 # Prints the runs in the order of their time.
 recorded_runs() {
-    if [ -f "$results_file" ]; then tr -d '\r' <"$results_file" | sort -s -k1,1; fi
+    local file
+    for file in "$saved_file" "$results_file"; do
+        if [ -f "$file" ]; then tr -d '\r' <"$file"; fi
+    done | sort -s -k1,1
+}
+
+save_results() {
+    local runs
+    require_valid_record
+    runs="$(recorded_runs)"
+    [ -z "$runs" ] || echo "$runs" >"$saved_file"
+    rm -f "$results_file"
+    echo "Commit $saved_file, and nothing else with it."
 }
 
 # A line that is cut, or joined with the next one, could hide a failure.
 require_valid_record() {
-    recorded_runs | awk -F '\t' -v file="$results_file" '
+    recorded_runs | awk -F '\t' -v file="$results_file or $saved_file" '
         NF && (NF != 6 || $4 !~ /^(passed|failed|not-run)$/) {
             print "Correct this line of " file ": " $0
             exit 1

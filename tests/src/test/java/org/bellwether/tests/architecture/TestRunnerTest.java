@@ -62,7 +62,7 @@ class TestRunnerTest {
         Files.writeString(dir.resolve("mvn"), MAVEN);
         run(0, """
                 cp -r "$SOURCE"/{.ci,.gitignore,build,pom.xml} .
-                rm -f .ci/results.tsv
+                rm -f .ci/*results.tsv
                 install -D "$SOURCE/packaging/release" packaging/release
                 echo 'echo the build starts >&2; exit 9' >packaging/build
                 cp ../parts .ci
@@ -120,6 +120,15 @@ class TestRunnerTest {
         assertEquals(List.of("package", "two", "three"), takeSteps());
         expect("one +passed .* failed runs of the same commit: 1",
                 run(0, ".ci/run one; .ci/run all"));
+    }
+
+    @Test
+    void aNewCloneContinuesFromTheSavedResults() throws IOException {
+        run(1, "two=failure .ci/run usual one two");
+        takeSteps();
+        expect("one +passed .*\ntwo +failed .*\nthree +passed",
+                run(1, ".ci/run save; commit; git clone -q . ../clone; cd ../clone; .ci/run all"));
+        assertEquals(List.of("package", "three"), takeSteps());
     }
 
     @Test
