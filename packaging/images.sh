@@ -14,17 +14,21 @@ libraries_of() { # PACKAGE …
   echo "$found"
 }
 
-# Unpacks Debian's packages. PACKAGE:PATH takes only that path and the licence.
+# Unpacks Debian's packages. PACKAGE:PATH takes only that path and the licence. Scanners find the
+# packages in status.d, as in other images without dpkg.
 unpack_debian() { # TREE PACKAGE[:PATH] …
   local tree="$1" downloads package name paths
   shift
   downloads="$(mktemp -d -p "$work")"
   (cd "$downloads" && apt-get -o APT::Sandbox::User=root download -q "${@%:*}" >/dev/null)
+  mkdir -p "$tree/var/lib/dpkg/status.d"
   for package; do
     name="${package%:*}" paths=()
     if [[ "$package" = *:* ]]; then paths=(".${package#*:}" "./usr/share/doc/$name/copyright"); fi
     dpkg --fsys-tarfile "$downloads/$name"_*.deb |
       tar -C "$tree" -xp --keep-directory-symlink "${paths[@]}"
+    dpkg --field "$downloads/$name"_*.deb | sed '1a Status: install ok installed' \
+      >"$tree/var/lib/dpkg/status.d/$name"
   done
   rm -rf "$tree"/usr/lib/*/gconv "$tree"/usr/share/{lintian,locale,man}
 }
@@ -37,11 +41,9 @@ link_busybox() { # TREE PROGRAM …
 # RocksDB and Netty look for their libraries in the runtime before they unpack them. A container
 # then needs no directory that is both writable and executable.
 unpack_native_libraries() { # APPLICATION
-  local unpacked cpu rocksdb
+  local unpacked cpu
   unpacked="$(mktemp -d -p "$work")" cpu="$(uname -m)"
-  rocksdb="librocksdbjni-linux-$cpu.so"
-  (cd "$unpacked" && "$jdk/bin/java" --module jdk.jartool --extract --file "$staged/lib/bell.jar" \
-    "${rocksdb/-x86_/}" META-INF/native/)
+  (cd "$unpacked" && jar_tool --extract --file "$staged/lib/bell.jar" "$rocksdb_library" META-INF/native/)
   find "$unpacked" \( -name 'librocksdb*' -o -name "*_${cpu/aarch/aarch_}.so" \) \
     -exec install -m 644 -t "$1/lib/runtime/lib" {} +
 }
@@ -62,6 +64,8 @@ collect_common_files() { # TREE
   # shellcheck disable=SC2046 # packages are words
   unpack_debian "$1" "${packages[@]}" $(libraries_of "${packages[@]}") libc-bin:/usr/lib/locale \
     base-files:/usr/share/common-licenses
+  # These tell a scanner which advisories apply to the packages.
+  cp -L /etc/os-release /etc/debian_version "$1/etc/"
   link_busybox "$1" basename cat df dirname du env grep head ls mktemp od readlink rm sed sh sleep \
     stat tail tar test tr uname
   cp -a "$staged" "$1/opt/bellwether"

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
@@ -119,6 +120,29 @@ class PackageTest {
                 .formatted(dir);
         assertContains("localhost/bellwether ", run("sh", "-ec", buildah + "pull -q \"$0\"; "
                 + buildah + "images; " + buildah + "rmi --all", format + ":" + built(".oci.tar")));
+    }
+
+    @Test
+    void scannerFindsTheJavaRuntimeAndTheDebianPackagesOfTheImage() throws Exception {
+        var syft = System.getenv("TEST_SYFT");
+        assumeTrue(syft != null, "not run: set TEST_SYFT to the path of syft");
+        var found = run("env", "SYFT_CHECK_FOR_APP_UPDATE=false", syft, "scan", "--quiet",
+                "--output", "purls", "oci-archive:" + built(".oci.tar"));
+        assertContains("/openjdk@" + System.getProperty("java.version"), found);
+        for (var name : List.of("bash", "busybox", "libc6", "zlib1g")) {
+            var url = Pattern.compile("pkg:deb/debian/" + name + "@\\S+distro=debian-\\d+");
+            assertTrue(url.matcher(found).find(), () -> name + " is not in " + found);
+        }
+    }
+
+    @Test
+    void packageHasRocksDbForOneCpu(@TempDir Path dir) throws Exception {
+        run("tar", "-C", dir.toString(), "--strip-components", "1", "-xzf",
+                built(".tar.gz").toString());
+        try (var jar = new ZipFile(dir.resolve("lib/bell.jar").toFile())) {
+            assertEquals(1,
+                    jar.stream().filter(file -> file.getName().startsWith("librocksdb")).count());
+        }
     }
 
     @Test
