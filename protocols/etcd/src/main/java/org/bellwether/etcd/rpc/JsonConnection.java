@@ -80,10 +80,11 @@ final class JsonConnection extends SimpleChannelInboundHandler<HttpObject> {
         int bytes = content.readableBytes();
         if (request.body.size() + bytes > BODY_BYTES_MAX)
             request.refusal = RpcError.Known.TOO_LARGE.error();
-        else if (request.refusal == null && request.body.size() > 0 && !client.admit(bytes))
+        else if (request.refusal == null && request.body.size() > 0
+                && !client.memory().admit(bytes))
             request.refusal = RpcError.Known.TOO_MANY_REQUESTS.error();
         if (request.refusal != null) return;
-        client.addMemory(bytes);
+        client.memory().add(bytes);
         request.body.writeBytes(ByteBufUtil.getBytes(content));
     }
 
@@ -92,7 +93,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<HttpObject> {
                 || !client.channel().isWritable())
             return;
         var request = waiting.removeFirst();
-        client.addMemory(-request.body.size());
+        client.memory().add(-request.body.size());
         client.onRequest();
         isAnswering = true;
         var headers = request.head.headers();

@@ -123,12 +123,12 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     /// Returns a promise for the write of so many bytes.
     final ChannelPromise sending(int bytes) {
         unsentBytes += bytes;
-        client.addUnsent(bytes);
+        client.memory().addUnsent(bytes);
         client.flushSoon();
         return client.channel().newPromise().addListener(_ -> {
             boolean wasFull = unsentBytes >= UNSENT_BYTES_MAX;
             unsentBytes -= bytes;
-            client.addUnsent(-bytes);
+            client.memory().addUnsent(-bytes);
             if (wasFull && isWritable()) client.channel().eventLoop().execute(this::resume);
         });
     }
@@ -189,7 +189,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
 
     /// Whether the client has left all responses on its connection unread for some seconds.
     public final boolean isClientStalled() {
-        return client.isStalled(System.nanoTime());
+        return client.memory().isStalled(System.nanoTime());
     }
 
     /// Closes the connection, because other clients need its memory.
@@ -242,23 +242,23 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     /// @throws RpcError if the clients use too much
     public final void hold(long bytes) {
         if (hasEnded) return;
-        if (bytes > 0 && heldBytes + bytes > SMALL_BYTES && !client.admit(bytes))
+        if (bytes > 0 && heldBytes + bytes > SMALL_BYTES && !client.memory().admit(bytes))
             throw RpcError.Known.TOO_MANY_REQUESTS.error();
         heldBytes += bytes;
-        client.addMemory(bytes);
+        client.memory().add(bytes);
     }
 
     /// Whether memory is too scarce for each of thousands of calls to hold so much.
     public final boolean isMemoryScarceFor(long bytes) {
         return bytes > 2 * SMALL_BYTES
-                ? client.isMemoryScarce()
-                : bytes > 2 * OVERHEAD_BYTES && !client.hasAmpleRoom(bytes);
+                ? client.memory().isScarce()
+                : bytes > 2 * OVERHEAD_BYTES && !client.memory().hasAmpleRoom(bytes);
     }
 
     public final void release(long bytes) {
         long released = Math.min(bytes, heldBytes);
         heldBytes -= released;
-        client.addMemory(-released);
+        client.memory().add(-released);
     }
 
     public final void receiveNext() {

@@ -1,52 +1,30 @@
 package org.bellwether.etcd.rpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.channel.Channel;
 import java.net.InetAddress;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.frontend.connections.CancellableCall;
 import org.bellwether.frontend.connections.ClientConnection;
-import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
 import org.bellwether.frontend.connections.RequestStatistics;
-import org.bellwether.frontend.security.Login;
 import org.bellwether.frontend.security.UserStore;
-import org.bellwether.frontend.tls.TlsDetector;
 import org.jspecify.annotations.Nullable;
 
-/// One connection, whatever its protocol: its calls, its login and its memory.
+/// One connection and its open calls, whatever its protocol.
 final class RpcClient implements ClientConnection {
-    /// A token that was right is checked again after this time, because it ends.
-    private static final Duration LOGIN_CHECK = Duration.ofMinutes(10);
-    private static final int STALLED_BYTES = 64 * 1024;
-    private static final Duration STALL_MAX = Duration.ofSeconds(5);
-
     private final RpcServer server;
     private final Channel channel;
     private final InetAddress address;
-    private final ClientQuota quota;
+    private final RpcLogin login;
+    private final RpcMemory memory;
     private final ClientWrites writes;
     private final Set<Rpc> calls = new LinkedHashSet<>();
     private final long openedNanos = System.nanoTime();
-    private long bytes;
-    private long unsentBytes;
-    /// When the client last took a response, or had none to take.
-    private long readNanos;
-    /// The last token that was right; empty for a certificate.
-    private String token = "";
-    /// In the cluster's time.
-    private long checkedMillis;
-    private @Nullable UserStore user;
     private boolean hasCalled;
     private boolean isFlushDue;
     private boolean isDraining;
@@ -55,7 +33,8 @@ final class RpcClient implements ClientConnection {
         this.server = server;
         this.channel = channel;
         this.address = address;
-        this.quota = new ClientQuota(server.port().memory(), Long.MAX_VALUE);
+        this.login = new RpcLogin(server, channel, address);
+        this.memory = new RpcMemory(server.port().memory());
         this.writes = new ClientWrites(server.writes(), () -> {
         });
     }
@@ -80,78 +59,25 @@ final class RpcClient implements ClientConnection {
     /// @throws RpcError if the node is stopping, or the client must log in first
     UserStore storeFor(@Nullable CharSequence given, boolean needsLogin) {
         if (isDraining) throw RpcError.Known.STOPPED.error();
-        var security = server.host().security();
-        if (!needsLogin || security.settings() == null) return storeOf(security.stranger());
-        var shown = given == null ? "" : given.toString();
-        var known = user;
-        if (known != null && hasLoggedIn() && !isCheckDue()
-                && MessageDigest.isEqual(shown.getBytes(UTF_8), token.getBytes(UTF_8)))
-            return known;
-        var login = shown.isEmpty() ? certifiedLogin() : server.tokens().use(shown);
-        if (login == null) {
-            if (!shown.isEmpty()) throw refusalOfToken().error();
-            if (security.requiresLogin()) throw RpcError.Known.NO_USER.error();
-            return storeOf(security.stranger());
-        }
-        token = shown;
-        checkedMillis = server.host().store().clusterMillis();
-        user = storeOf(login);
-        return user;
-    }
-
-    private boolean isCheckDue() {
-        return Math.abs(server.host().store().clusterMillis() - checkedMillis) >= LOGIN_CHECK
-                .toMillis();
-    }
-
-    /// A node that is behind may lack the token's renewal, so its client should try another node.
-    private RpcError.Known refusalOfToken() {
-        return server.host().store().node().notReady() == null
-                ? RpcError.Known.INVALID_TOKEN
-                : RpcError.Known.NO_LEADER;
+        return login.storeFor(given, needsLogin);
     }
 
     /// A client that only watches or renews a lease needs its token again after a failover.
     void renewTokenOfOpenCalls() {
-        if (token.isEmpty() || calls.isEmpty() || !hasLoggedIn() || !isCheckDue()) return;
-        if (server.tokens().use(token) != null)
-            checkedMillis = server.host().store().clusterMillis();
-    }
-
-    private UserStore storeOf(Login login) {
-        return new UserStore(server.host().store(), server.host().security(), login, address);
-    }
-
-    /// As in etcd, the common name of a certificate is the user.
-    private @Nullable Login certifiedLogin() {
-        var session = TlsDetector.sessionOf(channel);
-        if (session == null) return null;
-        try {
-            var names = new LdapName(session.getPeerPrincipal().getName()).getRdns().stream()
-                    .filter(part -> part.getType().equals("CN")).toList();
-            if (names.size() != 1) return null;
-            var security = server.host().security();
-            var login = security.logInWithCertificate(names.getFirst().getValue().toString(),
-                    address);
-            if (login == null && security.requiresLogin())
-                throw RpcError.Known.PERMISSION_DENIED.error();
-            return login;
-        } catch (SSLPeerUnverifiedException | InvalidNameException none) {
-            return null;
-        }
+        if (!calls.isEmpty()) login.renewToken();
     }
 
     @Override
     public boolean hasLoggedIn() {
-        return user != null && !user.login().hasEnded();
+        return login.hasLoggedIn();
     }
 
     /// The command counts as memory until its outcome, also if its call ends before.
     void write(Command command, Duration timeout, CancellableCall call) {
         long size = command.bytes();
-        addMemory(size);
+        memory.add(size);
         writes.write(command, Ack.QUORUM, timeout, new CancellableCall(call.hasEnded(), outcome -> {
-            addMemory(-size);
+            memory.add(-size);
             server.port().refusedWrites().addIfRefused(outcome);
             call.accept(outcome);
         }));
@@ -180,45 +106,18 @@ final class RpcClient implements ClientConnection {
         });
     }
 
-    boolean admit(long more) {
-        return server.port().memory().admit(more);
-    }
-
-    boolean hasAmpleRoom(long more) {
-        return server.port().memory().hasAmpleRoom(more);
-    }
-
-    void addMemory(long more) {
-        bytes += more;
-        quota.add(more);
-    }
-
-    void addUnsent(long more) {
-        if (more < 0 || unsentBytes == 0) readNanos = System.nanoTime();
-        unsentBytes += more;
-        addMemory(more);
-    }
-
-    boolean isMemoryScarce() {
-        return server.port().memory().isScarce();
-    }
-
-    boolean isStalled(long nowNanos) {
-        return hasNotReadFor(STALL_MAX, nowNanos);
-    }
-
-    boolean hasNotReadFor(Duration time, long nowNanos) {
-        return unsentBytes > 0 && nowNanos - readNanos > time.toNanos();
+    RpcMemory memory() {
+        return memory;
     }
 
     /// Closes the connection if its unread responses keep other clients waiting.
     void evictIfStalled(long nowNanos) {
-        if (unsentBytes > STALLED_BYTES && isStalled(nowNanos) && isMemoryScarce()) evict(bytes);
+        if (memory.blocksOthers(nowNanos)) evict(memory.bytes());
     }
 
     @Override
     public long recount() {
-        return quota.count(bytes);
+        return memory.recount();
     }
 
     @Override
@@ -242,7 +141,7 @@ final class RpcClient implements ClientConnection {
     void closed() {
         List.copyOf(calls).forEach(Rpc::cancel);
         writes.close();
-        quota.close();
+        memory.close();
         server.port().remove(this);
     }
 
@@ -278,7 +177,7 @@ final class RpcClient implements ClientConnection {
     /// The other calls include those that wait for a lock.
     @Override
     public boolean owesReplies() {
-        return isDraining && (unsentBytes > 0 || calls.stream()
+        return isDraining && (memory.hasUnsent() || calls.stream()
                 .anyMatch(call -> call.method.operation() != RequestStatistics.Operation.OTHER));
     }
 

@@ -128,7 +128,7 @@ public final class RpcServer implements FrontEnd {
             client.evictIfStalled(nowNanos);
             client.renewTokenOfOpenCalls();
             // A snapshot keeps old values for as long as it runs, and writes may need their memory.
-            if (client.hasNotReadFor(SILENCE_MAX, nowNanos))
+            if (client.memory().isUnreadFor(SILENCE_MAX, nowNanos))
                 client.abort();
             else if (client.isSilentFor(SILENCE_MAX)
                     || needsTls && TlsDetector.isPlain(client.channel()))
