@@ -60,7 +60,7 @@ final class ConnectionTimeouts {
     /// Returns how long a connection may stay without a login.
     private Duration loginTimeout() {
         var usual = parts.server().bounds().authTimeout();
-        boolean isShort = parts.server().security().requiresLogin() && !reader.checksPassword();
+        boolean isShort = parts.server().security().requiresLogin() && !reader.awaitsLogin();
         return isShort && SECURE_LOGIN_MAX.compareTo(usual) < 0 ? SECURE_LOGIN_MAX : usual;
     }
 }

@@ -131,9 +131,9 @@ final class GetBatches {
             keys.add(request.arguments().bytes(1));
         var lookup = new Lookup();
         for (int i = 0; i < keys.size(); i++) {
-            if (i % RequestReader.TOGETHER_MAX == 0 && keys.size() - i > 1) {
+            if (i % RequestGroup.SIZE_MAX == 0 && keys.size() - i > 1) {
                 server.store().expect(
-                        keys.subList(i, Math.min(keys.size(), i + RequestReader.TOGETHER_MAX)));
+                        keys.subList(i, Math.min(keys.size(), i + RequestGroup.SIZE_MAX)));
             }
             var read = CommandPlan.inDatabase(session.database(), new Read.Get(keys.get(i)));
             if (!(lookup.atOnce(server.store(), read) instanceof Outcome.Applied applied))

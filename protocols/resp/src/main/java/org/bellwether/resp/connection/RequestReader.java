@@ -2,48 +2,33 @@ package org.bellwether.resp.connection;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.Outcome;
-import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.redis.toolkit.OutcomeErrors;
-import org.bellwether.resp.protocol.MissingCommands;
 import org.bellwether.resp.protocol.ParseResult;
 import org.bellwether.resp.protocol.ReceivedBytes;
 import org.bellwether.resp.protocol.RequestLimits;
 import org.bellwether.resp.protocol.RequestParser;
-import org.bellwether.resp.session.Action;
-import org.bellwether.resp.session.ParsedRequest;
-import org.bellwether.resp.session.RespPortState;
 
-/// Parses the requests of one connection, a few at a time, so that the store can look up all their keys together before
-/// the first request starts.
+/// Parses the bytes of one connection, and passes the requests on, a [RequestGroup] at a time. The
+/// bytes behind a group are parsed only when its requests have started or are queued.
 ///
-/// Only reads and writes of keys are delivered together. Any other command can change the limits, the consistency, or
-/// the end of the connection. It is therefore the last of its group, and the bytes behind it are parsed after it has
-/// started or was queued.
+/// Received bytes wait here in two cases:
 ///
-/// Before a client has logged in, a request is parsed when the one before it is answered: after the right password, larger
-/// requests are possible.
+/// - A client that has not logged in waits for a reply. After the right password, its next request
+///   may be larger.
+/// - [GetBatches] is answering the requests in the first of them.
 final class RequestReader {
-    static final int TOGETHER_MAX = 32;
-    /// Of a large request, whose arguments take some milliseconds to parse.
+    /// How much of a large request is parsed in one turn of the loop: some milliseconds of work.
     private static final int TURN_BYTES_MAX = 512 * 1024;
 
-    private final RespPortState server;
     private final ConnectionParts parts;
     private final PortParsing parsing;
     private final PendingRequests pending;
     private final Consumer<ReceivedRequest> onRequest;
     private final Consumer<ParseResult> onRest;
     private final RequestParser parser = new RequestParser(RequestLimits.beforeAuth());
-    /// Received bytes that are not parsed yet. They stay here only behind a password that is being checked, or
-    /// while [GetBatches] has the first of them.
     private final Deque<ReceivedBytes> unparsed = new ArrayDeque<>(1);
+    /// Whether [GetBatches] has the first of [#unparsed].
     private boolean isBatched;
     private int largeBytesInTurn;
 
@@ -51,7 +36,6 @@ final class RequestReader {
     /// @param onRest    takes what follows the last request of a group
     RequestReader(ConnectionParts parts, PortParsing parsing, PendingRequests pending,
             Consumer<ReceivedRequest> onRequest, Consumer<ParseResult> onRest) {
-        this.server = parts.server();
         this.parts = parts;
         this.parsing = parsing;
         this.pending = pending;
@@ -65,7 +49,7 @@ final class RequestReader {
 
     /// Whether a client that has not logged in waits for a reply, which can be that to its
     /// password.
-    boolean checksPassword() {
+    boolean awaitsLogin() {
         return !parts.session().auth().isAuthenticated() && !pending.isEmpty();
     }
 
@@ -120,7 +104,7 @@ final class RequestReader {
         largeBytesInTurn = 0;
     }
 
-    /// Continues with the received bytes, if the password is checked.
+    /// Parses the bytes that wait, as far as their reason to wait has ended.
     void readOn() {
         while (!isBatched && !unparsed.isEmpty() && parse(unparsed.getFirst()))
             unparsed.removeFirst().bytes().release();
@@ -159,11 +143,11 @@ final class RequestReader {
     private boolean parse(ReceivedBytes received) {
         var bytes = received.bytes();
         while (!parts.life().isEnding() && bytes.isReadable()) {
-            if (checksPassword()) return false;
+            if (awaitsLogin()) return false;
             var incoming = parsing.incoming(bytes);
             while (!parts.life().isEnding() && incoming.hasRemaining()
-                    && !checksPassword())
-                read(received, incoming);
+                    && !awaitsLogin())
+                readGroup(received, incoming);
             bytes.readerIndex(bytes.readerIndex() - incoming.remaining());
         }
         return true;
@@ -181,64 +165,18 @@ final class RequestReader {
         return new ParseResult.Request(whole.arguments());
     }
 
-    private void read(ReceivedBytes received, ByteBuffer bytes) {
-        var together = new ArrayList<ReceivedRequest>();
+    private void readGroup(ReceivedBytes received, ByteBuffer bytes) {
+        var group = new RequestGroup(parts.session());
         ParseResult parsed;
-        boolean continues;
         do {
             parsed = next(received, bytes);
-            continues = parsed instanceof ParseResult.Request(var arguments)
-                    ? add(arguments, together)
-                    : parsed instanceof ParseResult.TooLarge request && refuse(request, together);
-        } while (continues && bytes.hasRemaining());
-        if (!together.isEmpty()) parts.memory().onArrived(together.getFirst());
-        prefetch(together);
-        for (int i = 0; i < together.size() && !parts.life().isEnding(); i++)
-            onRequest.accept(together.get(i));
+            group.add(parsed);
+        } while (group.hasRoom() && bytes.hasRemaining());
+        var requests = group.requests();
+        if (!requests.isEmpty()) parts.memory().onArrived(requests.getFirst());
+        group.prefetch();
+        for (int i = 0; i < requests.size() && !parts.life().isEnding(); i++)
+            onRequest.accept(requests.get(i));
         if (!parts.life().isEnding()) onRest.accept(parsed);
-    }
-
-    /// @return whether the next request may join this group
-    private boolean add(Arguments arguments, List<ReceivedRequest> together) {
-        var table = server.commands();
-        var command = table.find(arguments);
-        var refusal = table.refusal(command, arguments);
-        if (refusal != null && command == null)
-            refusal = MissingCommands.withAdvice(refusal, arguments);
-        var request = refusal == null && command != null
-                ? new ReceivedRequest(parts.session(), command, arguments)
-                : new ReceivedRequest(parts.session(),
-                        new ParsedRequest.Rejection(command, String.valueOf(refusal), null),
-                        arguments);
-        together.add(request);
-        return together.size() < TOGETHER_MAX && switch (request.action()) {
-            case Action.Reads _, Action.Writes _, Action.RunsScript _ -> true;
-            case Action.Exclusive _, Action.Immediate _ -> false;
-        };
-    }
-
-    private boolean refuse(ParseResult.TooLarge request, List<ReceivedRequest> together) {
-        var table = server.commands();
-        var command = table.find(request.names());
-        var excess = command == null ? null : OversizedRequests.excess(command, request, server);
-        var error = excess == null
-                ? table.unknownCommand(request.names())
-                : OutcomeErrors.of(new Outcome.Refused(excess));
-        together.add(new ReceivedRequest(parts.session(),
-                new ParsedRequest.Rejection(command, error, excess), request.names()));
-        return together.size() < TOGETHER_MAX;
-    }
-
-    /// Tells the store which keys follow. Linearizable reads are excluded: they first wait for a majority.
-    private void prefetch(List<ReceivedRequest> together) {
-        if (together.size() < 2
-                || parts.session().reads().next() instanceof Consistency.Linearizable)
-            return;
-        var expected = new ArrayList<Bytes>(together.size());
-        for (var request : together) {
-            var key = request.action() instanceof Action.Reads ? request.firstKey() : null;
-            if (key != null) expected.add(Bytes.wrap(key));
-        }
-        if (expected.size() > 1) server.store().expect(expected);
     }
 }
