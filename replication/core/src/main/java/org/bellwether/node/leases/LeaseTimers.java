@@ -229,7 +229,7 @@ public final class LeaseTimers {
     }
 
     private void load() {
-        unloaded = Math.min(unloaded, machine.catalog().side().leases());
+        unloaded = Math.min(unloaded, machine.catalog().coordination().leases());
         for (int i = 0; i < LOADED_PER_TICK && unloaded > 0; i++)
             track(machine.leaseIdAt(--unloaded), false);
         for (int i = 0; i < LOADED_PER_TICK && !inherited.isEmpty(); i++) {

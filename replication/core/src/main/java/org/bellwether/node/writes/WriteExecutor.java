@@ -160,7 +160,8 @@ final class WriteExecutor implements EntryMaker, Execution {
         if (dropIfUnwanted(taken.getFirst())) {
             taken.removeFirst();
         } else if (isSlow(taken.getFirst())) {
-            if (!onlyForwarded && !taken.getFirst().command.isPiece && uploads.delays(taken, began))
+            if (!onlyForwarded && !taken.getFirst().command.isPiece
+                    && uploads.tryPostpone(taken, began))
                 return false;
             start(taken.removeFirst(), context.memory().newReservation());
             stages.inbox.putFirst(taken);
