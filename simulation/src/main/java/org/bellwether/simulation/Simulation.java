@@ -92,11 +92,8 @@ public final class Simulation {
     private final ScriptedCluster scripted;
     private final boolean isHealthy;
 
-    /// Runs one seed with the real parts.
-    public static Report run(long seed) {
-        return run(seed, Wiring.REAL, false);
-    }
-
+    /// Runs one seed.
+    ///
     /// @param wiring    the parts that a test replaces
     /// @param keepTrace whether the whole trace is kept, not only its end
     public static Report run(long seed, Wiring wiring, boolean keepTrace) {

@@ -96,7 +96,7 @@ class SimulationTest {
         var summary = Simulations.run(first, seeds, Wiring.REAL);
         System.out.print(summary.describe());
         // Among a few runs, the share of those with too few writes is a matter of luck.
-        assertTrue(seeds < MANY_SEEDS ? summary.failure() == null : summary.isClean(),
+        assertTrue(seeds < MANY_SEEDS ? summary.failures().isEmpty() : summary.isClean(),
                 summary.describe());
     }
 
@@ -176,11 +176,12 @@ class SimulationTest {
 
     @Test
     void seedReplaysTheSameRun() {
-        var once = Simulation.run(7);
+        var once = Simulation.run(7, Wiring.REAL, false);
         var again = Simulation.run(7, Wiring.REAL, true);
         assertEquals(once.digest(), again.digest());
         assertEquals(once.events(), again.events());
-        assertTrue(once.digest() != Simulation.run(8).digest(), "another seed gives another run");
+        assertTrue(once.digest() != Simulation.run(8, Wiring.REAL, false).digest(),
+                "another seed gives another run");
     }
 
     /// Slow entries run on real threads.
@@ -231,7 +232,7 @@ class SimulationTest {
         }
 
         static String of(long seed) {
-            var report = Simulation.run(seed);
+            var report = Simulation.run(seed, Wiring.REAL, false);
             return "%d: %016x after %d%n".formatted(seed, report.digest(), report.events());
         }
     }
