@@ -24,11 +24,6 @@ public final class NettyLoop implements Loop {
         this.loop = loop;
     }
 
-    /// For sockets that belong on this loop.
-    public IoEventLoop eventLoop() {
-        return loop;
-    }
-
     @Override
     public void execute(Runnable task) {
         loop.execute(task);

@@ -21,9 +21,7 @@ import org.bellwether.server.folder.DataFolder;
 import org.bellwether.server.folder.JoinFiles;
 import org.bellwether.server.folder.Tables;
 import org.bellwether.server.folder.WrongTablesFolder;
-import org.bellwether.server.offline.BackupRestore;
-import org.bellwether.server.offline.FolderBackup;
-import org.bellwether.server.offline.StoppedNode;
+import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.transport.Ports;
 import org.bellwether.transport.SnapshotHead;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,15 +75,13 @@ class OwnerPermissionsTest {
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(node, "n1", HTTP, PEER)));
         assertModes(FOLDER, node);
         var backup = dir.resolve("b.backup");
-        FolderBackup.write(node, backup);
+        OfflineTools.backUp(node, backup);
         assertModes(FILE, backup);
         var restored = dir.resolve("restored");
-        BackupRestore.restore(backup, new ServerConfig(restored, HTTP, PEER, false),
-                new BackupRestore.NewCluster("n1", 3), _ -> {
-                });
+        OfflineTools.restore(backup, new ServerConfig(restored, HTTP, PEER, false));
         assertModes(FOLDER, restored);
-        try (var stopped = StoppedNode.open(node, node.resolve(DataFolder.LOG),
-                StorageKind.ROCKSDB); var all = stopped.storage().view()) {
+        try (var stopped = OfflineTools.open(node, StorageKind.ROCKSDB);
+                var all = stopped.storage().view()) {
             var head = new SnapshotHead(1,
                     stopped.lastMembership().bootstrapEntry(), all.metadata());
             var kept = Path.of(new WrongTablesFolder(node).keep(all, head));

@@ -30,9 +30,8 @@ import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.DataFolder;
 import org.bellwether.server.folder.NodeFolder;
-import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.ClusterRecovery;
-import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,13 +101,12 @@ class RemovedNodeTest {
     @Test
     void aNewNodeInTheFolderOfARemovedOneStarts() throws Exception {
         var backup = folders.resolve("backup");
-        FolderBackup.write(folders.resolve("n1"), backup);
+        OfflineTools.backUp(folders.resolve("n1"), backup);
         emptyFolder();
         Bootstrap.createSingleNodeCluster(config(), "n1", 3);
         assertStarts();
         emptyFolder();
-        BackupRestore.restore(backup, config(), new BackupRestore.NewCluster("n1", 3), _ -> {
-        });
+        OfflineTools.restore(backup, config());
         assertStarts();
         emptyFolder();
         var nonce = Bootstrap.nonce(config());

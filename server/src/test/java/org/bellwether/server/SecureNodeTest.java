@@ -44,7 +44,7 @@ import org.bellwether.server.folder.AccessFiles;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.ClusterRecovery;
-import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.transport.Ports;
@@ -296,9 +296,8 @@ class SecureNodeTest {
             assertEquals(201, asAdmin("PUT", "/v1/kv/k").statusCode());
         }
         var backup = dir.resolve("backup");
-        FolderBackup.write(dir.resolve("n1"), backup);
-        BackupRestore.restore(backup, config("restored"), new BackupRestore.NewCluster("n1", 3),
-                _ -> {});
+        OfflineTools.backUp(dir.resolve("n1"), backup);
+        OfflineTools.restore(backup, config("restored"));
         ClusterRecovery.recover(dir.resolve("n1"), null);
         for (var made : Map.of("restored", "restore", "n1", "recover").entrySet()) {
             try (var _ = start(config(made.getKey()))) {
@@ -309,8 +308,8 @@ class SecureNodeTest {
                         .contains("\"action\":\"" + made.getValue()));
             }
         }
-        BackupRestore.restore(backup, config("copy"), new BackupRestore.NewCluster("n1", 3, true),
-                _ -> {});
+        OfflineTools.restore(backup, config("copy"),
+                new BackupRestore.NewCluster("n1", 3, true, false));
         try (var _ = start(config("copy"))) {
             assertTrue(sendPlain(http, "GET /v1/kv/k HTTP/1.0\r\n\r\n").endsWith("the value"));
         }

@@ -3,7 +3,9 @@ package org.bellwether.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.server.config.ServerConfig;
@@ -30,7 +32,7 @@ class UnprotectedPortsTest {
         var config = new ServerConfig(dir, http, peer, true).withStorage(StorageKind.MEMORY)
                 .withAdvertised(null, new Address("127.0.0.1", peer.port()))
                 .withResp(new Address("127.0.0.1", ports + 2), null, Consistency.LINEARIZABLE,
-                        hasPassword ? PortPassword.of("secret") : null);
+                        hasPassword ? new PortPassword(List.of(Bytes.utf8("secret"))) : null);
         try (var _ = LocalServers.startSingle(config)) {
             var status = TestHttp.once(TestHttp.request("GET", http, "/v1/cluster")).body();
             assertEquals(warns, status.contains("keys are open on --peer " + peer + ";"), status);

@@ -4,8 +4,7 @@ import java.nio.file.Path;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.DataFolder;
-import org.bellwether.server.offline.StoppedNode;
+import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.storage.TableChecksum;
 
 /// Changes a value in the tables of a stopped node.
@@ -24,8 +23,7 @@ public final class TamperedFolder {
 
     private static void change(Path dir, String key, String value, boolean counted)
             throws Exception {
-        try (var node = StoppedNode.open(dir, dir.resolve(DataFolder.LOG),
-                StorageKind.ROCKSDB)) {
+        try (var node = OfflineTools.open(dir, StorageKind.ROCKSDB)) {
             node.apply(Long.MAX_VALUE);
             var storage = node.storage();
             try (var all = storage.view(); var restore = storage.restore()) {

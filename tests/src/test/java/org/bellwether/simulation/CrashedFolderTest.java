@@ -26,9 +26,8 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.ClusterRecovery;
-import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.storage.TableFormat;
 import org.bellwether.storage.rocksdb.RocksConfig;
@@ -82,7 +81,7 @@ class CrashedFolderTest {
     /// Returns all rows of a stopped node, read from a backup.
     private Map<Bytes, Bytes> rowsOf(Path dir) throws StartException, IOException {
         var backup = fresh("rows");
-        FolderBackup.write(dir, backup);
+        OfflineTools.backUp(dir, backup);
         var rows = rowsIn(backup);
         Files.delete(backup);
         return rows;
@@ -158,19 +157,18 @@ class CrashedFolderTest {
         var stopped = fresh("stopped");
         node.export(stopped);
         tryAll(new Case("backup", dir -> node.export(dir.resolve("node")),
-                dir -> FolderBackup.write(dir.resolve("node"), dir.resolve("file")), dir -> {
+                dir -> OfflineTools.backUp(dir.resolve("node"), dir.resolve("file")), dir -> {
                     assertEquals(List.of("node"), names(dir));
                     assertHolds(rowsOf(dir.resolve("node")), node);
                 }, dir -> assertHolds(rowsIn(dir.resolve("file")), node)), seed);
 
         var backup = fresh("backup");
-        FolderBackup.write(stopped, backup);
+        OfflineTools.backUp(stopped, backup);
         tryAll(new Case("restore", _ -> {
             // The command creates the folder itself.
-        }, dir -> BackupRestore.restore(backup,
-                new ServerConfig(dir, HTTP, PEER, false).withStorage(kind(seed)),
-                new BackupRestore.NewCluster("n1", 3), _ -> {
-                }), dir -> assertEquals(List.of(), names(dir)),
+        }, dir -> OfflineTools.restore(backup,
+                new ServerConfig(dir, HTTP, PEER, false).withStorage(kind(seed))),
+                dir -> assertEquals(List.of(), names(dir)),
                 dir -> {
                     assertHolds(rowsOf(dir), node);
                     StartableFolder.requireStarts(dir);

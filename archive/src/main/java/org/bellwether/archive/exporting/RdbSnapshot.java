@@ -27,7 +27,7 @@ public final class RdbSnapshot {
     public void writeTo(RdbFileWriter file) {
         moment.functions().forEach(file::writeFunctions);
         moment.forEach(file::writeKey);
-        file.omit(RdbOmission.LEASES, moment.catalog().side().leases());
+        file.omit(RdbOmission.LEASES, moment.catalog().coordination().leases());
         file.omit(RdbOmission.KEPT_POPS, moment.catalog().kept().pops());
     }
 }

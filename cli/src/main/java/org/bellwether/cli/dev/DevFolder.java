@@ -272,11 +272,6 @@ public final class DevFolder implements AutoCloseable {
         return Integer.parseInt(saved.getProperty(name, ""));
     }
 
-    /// Creates a cluster with the default number of voters.
-    void createCluster(DevLayout layout) throws StartException {
-        createCluster(layout, null, Settings.DEFAULT);
-    }
-
     /// Creates a cluster: writes the same bootstrap record to every node's folder.
     ///
     /// @param voters target number of voters; null for the default

@@ -22,7 +22,7 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.ClusterRecovery;
-import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.testing.Await;
 
 /// A stopped single node with keys of all types, whose files a test corrupts. It was restored from a
@@ -50,7 +50,7 @@ final class CorruptNode {
         this.nodes = new LocalServers(root);
         this.dir = root.resolve("node");
         serve(root.resolve("first"), this::fill);
-        FolderBackup.write(root.resolve("first"), root.resolve("first.backup"));
+        OfflineTools.backUp(root.resolve("first"), root.resolve("first.backup"));
         restore(root.resolve("first.backup"), dir);
     }
 
@@ -124,7 +124,8 @@ final class CorruptNode {
     }
 
     void restore(Path backup, Path into) throws StartException {
-        BackupRestore.restore(backup, config(into), new BackupRestore.NewCluster("n1", 1), _ -> {});
+        OfflineTools.restore(backup, config(into),
+                new BackupRestore.NewCluster("n1", 1, false, false));
     }
 
     private ServerConfig config(Path of) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Failure;
@@ -67,21 +68,22 @@ class RedisConfTest {
             voilà               | voilà
             """)
     void quotesAndEscapesAreThoseOfRedis(String written, String meant) throws IOException {
-        assertEquals(PortPassword.of(meant),
+        assertEquals(new PortPassword(List.of(Bytes.utf8(meant))),
                 parse(save("redis.conf", "requirepass " + written)).password());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "--x", "\"a b\" ", "@file", "--help"})
     void aValueOnTheCommandLineIsTakenAsItIs(String password) {
-        assertEquals(PortPassword.of(password), parse("--requirepass", password).password());
+        assertEquals(new PortPassword(List.of(Bytes.utf8(password))),
+                parse("--requirepass", password).password());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void aFileFromWindowsIsRead(Charset encoding) throws IOException {
         Files.write(dir.resolve("redis.conf"), "\uFEFFrequirepass é\r\nport 1".getBytes(encoding));
-        assertEquals(PortPassword.of("é"), parse("redis.conf").password());
+        assertEquals(new PortPassword(List.of(Bytes.utf8("é"))), parse("redis.conf").password());
     }
 
     @ParameterizedTest
@@ -132,7 +134,8 @@ class RedisConfTest {
                 + "30c952fab122c3f9759f02a6d95c3758b246b4fee239957b2d4fee46e26170c4 ~* &* +@all");
 
         assertNull(parse(open).password());
-        assertEquals(PortPassword.of("pw"), parse(closed, "--requirepass", "pw").password());
+        assertEquals(new PortPassword(List.of(Bytes.utf8("pw"))),
+                parse(closed, "--requirepass", "pw").password());
         assertThrows(Failure.class, () -> parse(closed));
         assertThrows(Failure.class, () -> parse(closed, "--requirepass", "other"));
         assertThrows(Failure.class, () -> parse(closed, "--include", open));

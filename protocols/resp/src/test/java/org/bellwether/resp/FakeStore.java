@@ -53,6 +53,7 @@ import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.DirectHost;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.MachineReads;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.waits.Waits;
@@ -166,7 +167,7 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
         var results = new ArrayList<Result>();
         long bytes = 0;
         for (var key : keys) {
-            var row = machine.get(key);
+            var row = MachineReads.valueIn(machine, key);
             results.add(row == null ? Result.Absent.ABSENT : new Result.Found(row));
             bytes += results.getLast().valueBytes();
             var refusal = reply.refusal(bytes);

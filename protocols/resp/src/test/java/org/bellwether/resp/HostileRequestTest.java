@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.security.PortPassword;
@@ -90,7 +92,7 @@ class HostileRequestTest {
     }
 
     private static final RespConfig ASKS_FOR_PASSWORD = new RespConfig(Consistency.LINEARIZABLE,
-            PortPassword.of("secret"), false);
+            new PortPassword(List.of(Bytes.utf8("secret"))), false);
 
     /// CVE-2025-21605: an unauthenticated client that does not read its replies.
     @Test

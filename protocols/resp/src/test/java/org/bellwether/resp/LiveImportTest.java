@@ -13,6 +13,7 @@ import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.files.FileImport;
+import org.bellwether.archive.importing.files.SavedData;
 import org.bellwether.archive.importing.live.LiveImport;
 import org.bellwether.archive.importing.source.RedisSource;
 import org.bellwether.archive.resp.Endpoint;
@@ -146,7 +147,9 @@ class LiveImportTest {
     @Test
     void aFileIsImported_andExportedAgain() throws Exception {
         source.say("SAVE");
-        FileImport.load(dir.resolve("dump.rdb"), options(), QUIET);
+        try (var saved = SavedData.open(dir.resolve("dump.rdb"), options().spool())) {
+            FileImport.load(saved, false, false, options(), QUIET);
+        }
         assertSameKeys();
         var exported = new KeyCounter();
         try (var socket = RespSocket.open(port())) {

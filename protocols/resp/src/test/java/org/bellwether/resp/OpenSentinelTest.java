@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.security.PortPassword;
@@ -28,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class OpenSentinelTest {
     private static final RespConfig OPEN = new RespConfig(Consistency.LINEARIZABLE,
-            PortPassword.of("pw"), false).withFlush().waiving(Waiver.SENTINEL_LOGIN);
+            new PortPassword(List.of(Bytes.utf8("pw"))), false).withFlush()
+            .waiving(Waiver.SENTINEL_LOGIN);
     private static final String QUESTION = "SENTINEL get-master-addr-by-name ";
     private static final String SWITCH = " 10.0.0.1 6400 10.0.0.2 6400";
 

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.loop.EventLoops;
@@ -128,7 +129,8 @@ class RespConnectionTest {
     @EnumSource
     void unauthenticatedPipelineIsAnsweredCompletely(Kind kind) throws Exception {
         assumeTrue(kind.isAvailable());
-        var config = new RespConfig(Consistency.LINEARIZABLE, PortPassword.of("secret"), false);
+        var config = new RespConfig(Consistency.LINEARIZABLE,
+                new PortPassword(List.of(Bytes.utf8("secret"))), false);
         try (var node = new FakeNode(config, FakeNode.BOUNDS,
                 EventLoops.open("resp-test", 1, kind));
                 var client = node.connect()) {
@@ -221,7 +223,8 @@ class RespConnectionTest {
 
     @Test
     void unauthenticatedClientsAreLimited() throws Exception {
-        var config = new RespConfig(Consistency.LINEARIZABLE, PortPassword.of("secret"), false);
+        var config = new RespConfig(Consistency.LINEARIZABLE,
+                new PortPassword(List.of(Bytes.utf8("secret"))), false);
         try (var node = new FakeNode(config, FakeNode.BOUNDS); var client = node.connect()) {
             assertEquals("-NOAUTH Authentication required.", client.say("GET a"));
             assertEquals("-EXECABORT Transaction discarded because of: NOAUTH Authentication"

@@ -188,7 +188,8 @@ class UsersTest extends FakeNodeFixture {
 
     @Test
     void passwordOfThePortLogsInAsDefault() throws Exception {
-        var config = new RespConfig(Consistency.LINEARIZABLE, PortPassword.of("secret"), false);
+        var config = new RespConfig(Consistency.LINEARIZABLE,
+                new PortPassword(List.of(Bytes.utf8("secret"))), false);
         try (var port = new FakeNode(config, FakeNode.BOUNDS);
                 var early = port.connect();
                 var late = port.connect()) {

@@ -17,6 +17,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.MachineReads;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.request.RulesVersion;
@@ -61,7 +62,7 @@ class DeadlineTest {
     }
 
     private @Nullable Long expiry(Bytes key) {
-        var value = machine.get(key);
+        var value = MachineReads.valueIn(machine, key);
         return value == null ? null : value.expires();
     }
 
@@ -73,12 +74,12 @@ class DeadlineTest {
         assertEquals(NOW + 1_999, expiry(DURATION), "now plus what is left");
         pass(0, 1);
         assertNull(expiry(DATE));
-        assertEquals(1, machine.size());
+        assertEquals(1, MachineReads.keysIn(machine));
         pass(999, 0);
         assertEquals(NOW + 1_001, expiry(DURATION));
         pass(1, 0);
         assertNull(expiry(DURATION));
-        assertEquals(0, machine.size());
+        assertEquals(0, MachineReads.keysIn(machine));
     }
 
     @Test

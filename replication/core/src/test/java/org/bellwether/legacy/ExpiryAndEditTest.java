@@ -39,6 +39,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.MachineReads;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.request.RulesVersion;
@@ -97,12 +98,12 @@ class ExpiryAndEditTest {
     }
 
     private @Nullable String get(Bytes key) {
-        var value = machine.get(key);
+        var value = MachineReads.valueIn(machine, key);
         return value == null ? null : new String(value.value().array(), UTF_8);
     }
 
     private long expiryOf(Bytes key) {
-        var value = machine.get(key);
+        var value = MachineReads.valueIn(machine, key);
         if (value == null) throw new AssertionError(key + " is absent");
         return value.expires();
     }
@@ -140,10 +141,10 @@ class ExpiryAndEditTest {
     void putAndDeleteReturnThePreviousValue() {
         var swap = new Put(K, L, Condition.ALWAYS, Expiry.NEVER, true);
         assertEquals(new Result.Before(null), result(swap));
-        var before = machine.get(K);
+        var before = MachineReads.valueIn(machine, K);
         assertEquals(new Result.Before(before), result(swap));
         var take = new Delete(K, Condition.ALWAYS, true);
-        before = machine.get(K);
+        before = MachineReads.valueIn(machine, K);
         assertEquals(new Result.Before(before), result(take));
         assertEquals(new Result.Before(null), result(take));
     }
@@ -177,9 +178,9 @@ class ExpiryAndEditTest {
                 machine.read(new Read.Get(K))).result());
         assertEquals(new Result.Deleted(false), result(new Delete(K)));
         assertEquals(2, storage.metadata().keys(), "its row is still there");
-        assertEquals(1, machine.size());
+        assertEquals(1, MachineReads.keysIn(machine));
         put(K, "again");
-        var made = machine.get(K);
+        var made = MachineReads.valueIn(machine, K);
         assertEquals(1, made == null ? 0 : made.version(), "it begins anew");
     }
 
@@ -243,7 +244,7 @@ class ExpiryAndEditTest {
         long revision = storage.revision().number();
         assertTrue(isDone(soon, When.ALWAYS));
         assertEquals(revision, storage.revision().number(), "it had that end already");
-        var value = machine.get(K);
+        var value = MachineReads.valueIn(machine, K);
         assertEquals(new Result.Before(value),
                 result(new Expire(K, Expiry.NEVER, When.ALWAYS, true)));
         assertEquals(Versioned.NEVER, expiryOf(K));
@@ -434,7 +435,7 @@ class ExpiryAndEditTest {
     @Test
     void changedWatchedKeyAbortsATransaction() {
         put(K, "v", new Expiry.In(10));
-        var watched = machine.get(K);
+        var watched = MachineReads.valueIn(machine, K);
         var asItWas = List.of(new Watch(K, watched == null ? Revision.NONE : watched.modified()),
                 new Watch(L, Revision.NONE));
         var add = new Transaction(asItWas, List.of(new Edit(Bytes.utf8("n"), new Add(1))));
@@ -464,10 +465,10 @@ class ExpiryAndEditTest {
     void sizeExcludesExpiredKeys() {
         for (int i = 0; i < 10; i++)
             put(Bytes.utf8("k" + i), "v", i % 2 == 0 ? Expiry.NEVER : new Expiry.In(i));
-        assertEquals(10, machine.size());
+        assertEquals(10, MachineReads.keysIn(machine));
         now = NOW + 5;
         put(K, "v");
-        assertEquals(8, machine.size());
+        assertEquals(8, MachineReads.keysIn(machine));
         var steps = result(new Transaction(List.of(), List.of(new Put(Bytes.utf8("k1"), K),
                 new Delete(Bytes.utf8("k0")), new Read.Size())));
         assertEquals(new Result.Amount(8), results(steps).get(2));

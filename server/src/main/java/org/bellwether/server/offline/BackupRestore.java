@@ -59,14 +59,6 @@ public final class BackupRestore {
         public NewCluster(String name, int voters, boolean isOpen, boolean holdsExpiry) {
             this(name, voters, isOpen, holdsExpiry, UnaryOperator.identity());
         }
-
-        public NewCluster(String name, int voters, boolean isOpen) {
-            this(name, voters, isOpen, false);
-        }
-
-        public NewCluster(String name, int voters) {
-            this(name, voters, false);
-        }
     }
 
     /// The result of a restore.
@@ -110,12 +102,6 @@ public final class BackupRestore {
 
     private static EntryReplay replayOn(Storage storage) {
         return new EntryReplay(storage, new Machine(storage, RedisCommands.ALL, LegacyRules.ALL));
-    }
-
-    /// Like [#restore(RestoreSource, ServerConfig, NewCluster, LongConsumer)], from a file.
-    public static Restored restore(Path file, ServerConfig config, NewCluster as,
-            LongConsumer progress) throws StartException {
-        return restore(new RestoreSource.OfFile(file), config, as, progress);
     }
 
     /// Creates a new one-node cluster, with a new cluster ID, from a backup. A marker in the folder
@@ -186,13 +172,6 @@ public final class BackupRestore {
             removeFailedRestore(dir, isNew);
             throw refused;
         }
-    }
-
-    /// Returns the security settings with which a cluster begins that is restored from this backup.
-    ///
-    /// @throws StartException if the file cannot be read, or is not a backup
-    public static SecurityRecord securityOf(Path file) throws StartException {
-        return OfflineSecurity.inherit(membershipOf(new RestoreSource.OfFile(file)).security());
     }
 
     private static Membership membershipOf(RestoreSource source) throws StartException {

@@ -17,12 +17,6 @@ import org.bellwether.storage.StorageException;
 public final class FolderBackup {
     private FolderBackup() {}
 
-    /// Like [#write(Path, Path, Consumer)], without warnings.
-    public static Summary write(Path dir, Path file) throws StartException {
-        return write(dir, file, _ -> {
-        });
-    }
-
     /// Writes a backup of a stopped node, with all that it knows to be committed. The node stays
     /// unchanged.
     ///

@@ -16,7 +16,6 @@ import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.DataFolder;
 import org.bellwether.server.folder.MemberHistory;
 import org.bellwether.server.folder.Tables;
@@ -56,17 +55,6 @@ public final class StoppedNode implements AutoCloseable {
         Tables tables(Identity identity) throws StartException, IOException;
     }
 
-    /// @param logFolder   the folder of the log
-    /// @param defaultKind storage for a node that has saved no tables yet
-    /// @throws StartException if there is no node, or the folder is in use or damaged
-    public static StoppedNode open(Path dir, Path logFolder, StorageKind defaultKind)
-            throws StartException {
-        return open(dir, logFolder, _ -> {
-            var kind = Tables.kindOf(dir.resolve(Tables.FOLDER));
-            return Tables.open(dir, kind == null ? defaultKind : kind);
-        });
-    }
-
     /// Opens a node without changing its tables. If the node has saved no tables yet, they are
     /// created from its log, in memory.
     ///
@@ -81,6 +69,7 @@ public final class StoppedNode implements AutoCloseable {
         });
     }
 
+    /// @throws StartException if there is no node, or the folder is in use or damaged
     static StoppedNode open(Path dir, Path logFolder, TablesOpener opening) throws StartException {
         FolderDisk disk = null;
         try {

@@ -23,11 +23,4 @@ public record PeerSettings(Identity self, Address listen, @Nullable Address adve
     public PeerSettings {
         formerAddresses = List.copyOf(formerAddresses);
     }
-
-    /// For a node that was never moved, and has no certificate yet.
-    public PeerSettings(Identity self, Address listen, @Nullable Address advertised, Limits limits,
-            RandomGenerator random) {
-        this(self, listen, advertised, limits, random, "", List.of(),
-                new NodeTls(self.node(), List.of(listen.host())));
-    }
 }

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import org.bellwether.api.Address;
 import org.bellwether.log.LogConfig;
 import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.server.offline.StoppedNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +32,7 @@ class WrongTablesFolderTest {
         Bootstrap
                 .createCluster(List.of(new Bootstrap.Founder(dir, "n1", new Address("127.0.0.1", 1),
                         new Address("127.0.0.1", 2))));
-        node = StoppedNode.open(dir, dir.resolve(DataFolder.LOG), StorageKind.MEMORY);
+        node = OfflineTools.open(dir, StorageKind.MEMORY);
         node.apply(node.committedThrough());
     }
 

@@ -50,7 +50,7 @@ class BackupFileTest {
         node = dir.resolve("node");
         backup = dir.resolve("b.backup");
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(node, "n1", HTTP, PEER)));
-        FolderBackup.write(node, backup);
+        OfflineTools.backUp(node, backup);
     }
 
     private List<String> names() throws IOException {
@@ -60,9 +60,8 @@ class BackupFileTest {
     }
 
     private BackupRestore.Restored restore(Path into) throws StartException {
-        return BackupRestore.restore(backup, new ServerConfig(into, HTTP, PEER, false)
-                .withStorage(StorageKind.MEMORY), new BackupRestore.NewCluster("n1", 3), _ -> {
-                });
+        return OfflineTools.restore(backup, new ServerConfig(into, HTTP, PEER, false)
+                .withStorage(StorageKind.MEMORY));
     }
 
     @Test
@@ -70,7 +69,7 @@ class BackupFileTest {
         Files.delete(backup);
         Files.write(dir.resolve("b.backup.part"), new byte[10]); // as earlier versions named it
         Files.write(dir.resolve("b.backup." + UUID.randomUUID() + ".part"), new byte[10]);
-        FolderBackup.write(node, backup);
+        OfflineTools.backUp(node, backup);
         assertEquals(List.of("b.backup", "node"), names());
         BackupFile.check(backup);
     }
@@ -82,7 +81,7 @@ class BackupFileTest {
                 "b.backup." + UUID.randomUUID(), "b.backup2.part", "b.part"};
         for (var name : others)
             Files.write(dir.resolve(name), new byte[10]);
-        FolderBackup.write(node, backup);
+        OfflineTools.backUp(node, backup);
         assertTrue(names().containsAll(List.of(others)), names()::toString);
     }
 

@@ -19,7 +19,6 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.DataFolder;
 import org.bellwether.server.folder.JoinFiles;
 import org.bellwether.server.folder.NodeFolder;
 import org.bellwether.server.folder.Tables;
@@ -84,11 +83,10 @@ class FolderCheckTest {
     @Test
     void aRestoredNodeIsUndamaged_unlessItsTablesAreOfAnotherCluster() throws Exception {
         var backup = dir.resolve("b.backup");
-        FolderBackup.write(node, backup);
+        OfflineTools.backUp(node, backup);
         for (var name : List.of("r1", "r2")) {
-            BackupRestore.restore(backup, new ServerConfig(dir.resolve(name), HTTP, PEER, false)
-                    .withStorage(StorageKind.MEMORY), new BackupRestore.NewCluster("n1", 3), _ -> {
-                    });
+            OfflineTools.restore(backup, new ServerConfig(dir.resolve(name), HTTP, PEER, false)
+                    .withStorage(StorageKind.MEMORY));
         }
         var folder = dir.resolve("r1");
         assertEquals(List.of(), FolderCheck.run(folder).findings());
@@ -105,11 +103,10 @@ class FolderCheckTest {
     @Test
     void aRestoredNodeWithoutItsTablesIsRefused() throws Exception {
         var backup = dir.resolve("b.backup");
-        FolderBackup.write(node, backup);
+        OfflineTools.backUp(node, backup);
         var folder = dir.resolve("r");
-        BackupRestore.restore(backup, new ServerConfig(folder, HTTP, PEER, false)
-                .withStorage(StorageKind.MEMORY), new BackupRestore.NewCluster("n1", 3), _ -> {
-                });
+        OfflineTools.restore(backup, new ServerConfig(folder, HTTP, PEER, false)
+                .withStorage(StorageKind.MEMORY));
         var report = FolderCheck.run(folder);
         assertEquals(List.of(), report.findings());
         assertTrue(report.summary().contains("the log has 0 entries, and begins after entry 2"),
@@ -140,7 +137,7 @@ class FolderCheckTest {
         assertTrue(findings.getFirst().contains("it belongs to cluster"), findings::toString);
         assertRefused(node, "belongs to cluster");
         assertThrows(StartException.class,
-                () -> FolderBackup.write(node, dir.resolve("b.backup")));
+                () -> OfflineTools.backUp(node, dir.resolve("b.backup")));
         assertThrows(StartException.class, () -> ClusterRecovery.recover(node, StorageKind.MEMORY));
         Files.move(ours, other.resolve(Tables.FOLDER));
         Files.move(dir.resolve("ours"), ours);
@@ -216,8 +213,7 @@ class FolderCheckTest {
 
     @Test
     void otherFilesAreListed_andADamagedSeatFileIsFound() throws Exception {
-        try (var stopped = StoppedNode.open(node, node.resolve(DataFolder.LOG),
-                StorageKind.MEMORY)) {
+        try (var stopped = OfflineTools.open(node, StorageKind.MEMORY)) {
             new JoinFiles(node).write(stopped.lastMembership());
         }
         Files.createDirectories(node.resolve("evidence"));
@@ -262,8 +258,7 @@ class FolderCheckTest {
         Bootstrap.createCluster(
                 List.of(first, new Bootstrap.Founder(dir.resolve("b"), "b", HTTP, PEER)),
                 1);
-        try (var stopped = StoppedNode.open(first.dir(), first.dir().resolve(DataFolder.LOG),
-                StorageKind.MEMORY)) {
+        try (var stopped = OfflineTools.open(first.dir(), StorageKind.MEMORY)) {
             Membership list = stopped.lastMembership();
             assertEquals(1, list.votersTarget());
             assertEquals(1, list.voters().size());

@@ -39,6 +39,7 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.MachineReads;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -201,8 +202,8 @@ class CoordinationModelTest {
         }
         checkHistory();
         List.copyOf(leases).forEach(id -> write(new LeaseEdit.Revoke(id, "")));
-        assertEquals(0, leader.catalog().side().traits());
-        assertEquals(0, leader.catalog().side().leases());
+        assertEquals(0, leader.catalog().coordination().traits());
+        assertEquals(0, leader.catalog().coordination().leases());
     }
 
     private void change(NavigableMap<Bytes, Stored> state) {
@@ -367,11 +368,11 @@ class CoordinationModelTest {
         write(Txn.of(new Txn.Put(key, key, Traits.ofLease(id))));
         write(new Command.Clear());
         assertEquals(first, write(add));
-        assertNull(replica.get(key));
+        assertNull(MachineReads.valueIn(replica, key));
         write(new Command.Put(key, key));
         write(new LeaseEdit.Revoke(id, "")).orThrow();
-        assertNotNull(replica.get(key));
+        assertNotNull(MachineReads.valueIn(replica, key));
         pair.append(entry -> entry.removeDue(List.of(key)));
-        assertEquals(0, replica.catalog().side().traits());
+        assertEquals(0, replica.catalog().coordination().traits());
     }
 }

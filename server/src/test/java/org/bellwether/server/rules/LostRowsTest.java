@@ -100,7 +100,7 @@ class LostRowsTest {
                         () -> where + ", without " + gap + ": " + key + " is wrong");
             }
         }
-        for (int slot = 0; slot < machine.catalog().side().leases(); slot++)
+        for (int slot = 0; slot < machine.catalog().coordination().leases(); slot++)
             assertNotNull(machine.lease(machine.leaseIdAt(slot)), where);
         assertEquals(machine.catalog().kept().pops(),
                 machine.keptPops(null, Integer.MAX_VALUE, Long.MAX_VALUE).size(), where);

@@ -330,7 +330,7 @@ class NettyTransportTest extends TransportContract {
     @Test
     void theErrorNamesAPortInUse() throws IOException {
         try (var a = new TestNode(loops, 1)) {
-            var settings = new PeerSettings(new Identity(TestNode.id(2), TestNode.CLUSTER),
+            var settings = TestNode.settings(new Identity(TestNode.id(2), TestNode.CLUSTER),
                     a.address(), null, TestNode.LIMITS, new Random(1));
             var second = new NettyTransport(loops, loops.next(), settings);
             var refused = assertThrows(IOException.class, second::bind);

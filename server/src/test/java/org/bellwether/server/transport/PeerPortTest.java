@@ -167,7 +167,7 @@ class PeerPortTest {
 
     @Test
     void aSilentConnectionIsClosed() throws IOException {
-        var settings = new PeerSettings(new Identity(TestNode.id(1), TestNode.CLUSTER),
+        var settings = TestNode.settings(new Identity(TestNode.id(1), TestNode.CLUSTER),
                 new Address("127.0.0.1", 0), null, TestNode.LIMITS, new Random(1));
         try (var node = new TestNode(loops, settings, Duration.ofMillis(50))) {
             node.connect(node);
@@ -180,7 +180,7 @@ class PeerPortTest {
 
     @Test
     void anIncompleteHelloIsClosed() throws IOException {
-        var settings = new PeerSettings(new Identity(TestNode.id(1), TestNode.CLUSTER),
+        var settings = TestNode.settings(new Identity(TestNode.id(1), TestNode.CLUSTER),
                 new Address("127.0.0.1", 0), null, TestNode.LIMITS, new Random(1));
         try (var node = new TestNode(loops, settings, Duration.ofMillis(200))) {
             node.connect(node.member(), member(2));
@@ -354,7 +354,7 @@ class PeerPortTest {
     @Test
     void aHelloHasTheAdvertisedAddress() throws IOException, BadFrameException {
         var advertised = new Address("n1.example", 7501);
-        var settings = new PeerSettings(new Identity(TestNode.id(1), TestNode.CLUSTER),
+        var settings = TestNode.settings(new Identity(TestNode.id(1), TestNode.CLUSTER),
                 new Address("127.0.0.1", 0), advertised, TestNode.LIMITS, new Random(1));
         try (var stranger = listen();
                 var node = new TestNode(loops, settings, TestNode.HANG)) {

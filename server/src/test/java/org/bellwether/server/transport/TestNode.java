@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.IoEventLoop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +14,12 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.log.Identity;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.TestPeer;
 import org.bellwether.transport.Transport;
+import org.jspecify.annotations.Nullable;
 
 /// A [NettyTransport] on its own event loop. Records its warnings among its events.
 final class TestNode extends TestPeer {
@@ -29,14 +32,21 @@ final class TestNode extends TestPeer {
     };
     private final Address address;
 
+    /// For a node that was never moved, and has no certificate yet.
+    static PeerSettings settings(Identity self, Address listen, @Nullable Address advertised,
+            Limits limits, Random random) {
+        return new PeerSettings(self, listen, advertised, limits, random, "", List.of(),
+                new NodeTls(self.node(), List.of(listen.host())));
+    }
+
     TestNode(EventLoops loops, int number) throws IOException {
         this(loops, CLUSTER, number, 0, LIMITS);
     }
 
     TestNode(EventLoops loops, ClusterId cluster, int number, int port, Limits limits)
             throws IOException {
-        this(loops, new PeerSettings(new Identity(id(number), cluster),
-                new Address("127.0.0.1", port), null, limits, new Random(number)), HANG);
+        this(loops, settings(new Identity(id(number), cluster), new Address("127.0.0.1", port),
+                null, limits, new Random(number)), HANG);
     }
 
     TestNode(EventLoops loops, PeerSettings settings, Duration handshakeMax) throws IOException {
@@ -44,7 +54,7 @@ final class TestNode extends TestPeer {
     }
 
     TestNode(EventLoops loops, ChannelFactory<Channel> sockets, int number) throws IOException {
-        this(loops, sockets, new PeerSettings(new Identity(id(number), CLUSTER),
+        this(loops, sockets, settings(new Identity(id(number), CLUSTER),
                 new Address("127.0.0.1", 0), null, LIMITS, new Random(number)), HANG);
     }
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// Object result = engine.run(chunk);
 /// ```
 ///
-/// A run lasts from [#begin] to [#end] or the next `begin`. Its budget also covers what the host
+/// A run lasts from [#begin] to the next one. Its budget also covers what the host
 /// does with tables in that time, such as reading the result.
 public final class LuaEngine {
     private final LuaState state = new LuaState();
@@ -104,13 +104,6 @@ public final class LuaEngine {
         clearPerRunGlobals();
         current = globals;
         state.setGlobals(globals.table);
-    }
-
-    /// Lifts the limits and drops the per-run globals, which can hold much memory. A host that
-    /// makes or reads tables between runs calls this first.
-    public void end() {
-        state.reset(LuaLimits.NONE);
-        clearPerRunGlobals();
     }
 
     private void clearPerRunGlobals() {

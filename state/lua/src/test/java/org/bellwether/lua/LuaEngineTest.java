@@ -1,17 +1,16 @@
 package org.bellwether.lua;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.concurrent.CancellationException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import org.bellwether.lua.value.LuaError;
 import org.bellwether.lua.value.LuaFunction;
-import org.bellwether.lua.value.LuaLimitException;
 import org.bellwether.lua.value.LuaLimits;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
@@ -75,14 +74,6 @@ class LuaEngineTest {
             assertTrue(runner.state.stepsUsed() < 120_000, work);
             assertEquals("2", runner.run("return 1 + 1", unlimited));
         }
-    }
-
-    @Test
-    void hostCanMakeTablesAfterARunHasExceededItsLimits() {
-        assertThrows(LuaLimitException.class,
-                () -> runner.run("while true do end", new LuaLimits(100, 1000)));
-        engine.end();
-        assertEquals(0, runner.state.newTable(1000, 0).length());
     }
 
     @Test

@@ -66,13 +66,6 @@ final class KeyReader {
         };
     }
 
-    /// Returns the plain value of a key; null if the key is absent or holds a collection.
-    @Nullable
-    Versioned get(int database, Bytes key) {
-        var row = joined(database, key);
-        return CollectionRow.isIn(row) ? null : keyspace.shown(row);
-    }
-
     /// Returns the row of a key for a request that needs its value; see [SplitStrings#joined].
     @Nullable
     Versioned joined(int database, Bytes key) {

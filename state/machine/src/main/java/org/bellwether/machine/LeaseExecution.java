@@ -57,7 +57,7 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
     }
 
     private Outcome grant(LeaseEdit.Grant grant) {
-        int leases = keyspace.catalog().side().leases();
+        int leases = keyspace.catalog().coordination().leases();
         if (leases >= Limits.LEASES_MAX) {
             return new Outcome.Refused(
                     new Refusal.OverLimit("cluster", leases + 1L, Limits.LEASES_MAX, "leases"));
@@ -70,7 +70,7 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
 
     private Outcome enumerate(String user) {
         var found = new ArrayList<Result>();
-        for (int slot = 0; slot < keyspace.catalog().side().leases(); slot++) {
+        for (int slot = 0; slot < keyspace.catalog().coordination().leases(); slot++) {
             work.add(LEASE_STEPS);
             var lease = LeaseRow.find(keyspace, LeaseRow.idAt(keyspace, slot));
             if (lease != null && lease.isUsableBy(user))

@@ -521,21 +521,6 @@ public final class Machine implements ChangeFeed {
         return applied.lookedUpBytes();
     }
 
-    /// Returns the plain value of a key in database 0; null if the key is absent or holds a collection.
-    public @Nullable Versioned get(Bytes key) {
-        return get(0, key);
-    }
-
-    /// Like [#get(Bytes)], in any database.
-    public @Nullable Versioned get(int database, Bytes key) {
-        return reader.get(database, key);
-    }
-
-    /// Returns the number of keys in database 0, as defined for [Read.Size].
-    public long size() {
-        return applied.size(0);
-    }
-
     /// Returns the number of keys in a database, including expired ones.
     public long keysIn(int database) {
         return catalog().keys(database, storage.metadata().keys());

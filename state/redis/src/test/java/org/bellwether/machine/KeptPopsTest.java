@@ -67,7 +67,7 @@ class KeptPopsTest {
     void manyPopsReturnInOrder_areNoKeys_andLeaveNoRows() {
         var jobs = CallingMachine.numbered("#" + "j".repeat(300), 0, 600);
         machine.play("RPUSH q " + jobs + "; RPOP q 2".repeat(300));
-        assertEquals(0, machine.leader.machine.size());
+        assertEquals(0, MachineReads.keysIn(machine.leader.machine));
         assertEquals(machine.pops.subList(11, 31),
                 machine.leader.machine.keptPops(machine.pops.get(10), 20, 1 << 20)
                         .stream().map(KeptPops.Summary::id).toList());

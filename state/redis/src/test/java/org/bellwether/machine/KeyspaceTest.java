@@ -111,7 +111,7 @@ class KeyspaceTest {
         apply(removal).orThrow();
         now = new Stamp(NOW + 5, NOW + 5);
         assertEquals(1, rowsAfterTicks());
-        assertEquals(0, machine.size());
+        assertEquals(0, MachineReads.keysIn(machine));
     }
 
     @Test
@@ -257,7 +257,7 @@ class KeyspaceTest {
         apply(new Command.Put(OTHER, OTHER));
         apply(new Command.Put(LIST, OTHER));
         assertEquals(":" + ELEMENTS, length(7, "list"));
-        assertEquals(2, machine.size());
+        assertEquals(2, MachineReads.keysIn(machine));
         assertEquals(new Result.Amount(1),
                 machine.read(new Read.InDatabase(7, new Read.Size())).orThrow().result());
     }
@@ -269,11 +269,11 @@ class KeyspaceTest {
             view.scan(RowKeys.PREFIX, (key, _) -> ownKeys.add(key));
         }
         for (var key : ownKeys) {
-            assertNull(machine.get(key));
+            assertNull(MachineReads.valueIn(machine, key));
             apply(new Command.Put(key, OTHER));
-            assertEquals(OTHER, requireNonNull(machine.get(key)).value());
+            assertEquals(OTHER, requireNonNull(MachineReads.valueIn(machine, key)).value());
         }
-        assertEquals(1 + ownKeys.size(), machine.size());
+        assertEquals(1 + ownKeys.size(), MachineReads.keysIn(machine));
         assertEquals(new Result.Output(Bytes.utf8(":" + ELEMENTS + "\r\n")),
                 apply(call("LREM", "list", "0", ELEMENT)).orThrow().result());
     }

@@ -119,7 +119,7 @@ class LargeStringTest {
     @Test
     void thePiecesOfADeadWriterExpire() {
         apply(new Upload.Piece(ID, 0, Bytes.wrap(new byte[MIB]))).orThrow();
-        assertEquals(0, machine.size());
+        assertEquals(0, MachineReads.keysIn(machine));
         assertEquals(Revision.NONE, machine.revision());
         now = new Stamp(100_000, 100_000);
         machine.apply(storage.appliedIndex() + 1,

@@ -139,7 +139,7 @@ class WatchTest {
         var watch = watch();
         write(CREATE);
         write(Txn.of(new Txn.Delete(new KeyRange(Bytes.utf8("a"), null), false)));
-        assertNull(leader.machine.get(KEY));
+        assertNull(MachineReads.valueIn(leader.machine, KEY));
         assertFalse(holds(watch));
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Settings;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.config.StartException;
@@ -94,7 +95,7 @@ class DevAddTest {
     void addStartsTheNodeItselfIfDevIsNotRunning(@TempDir Path dir)
             throws IOException, StartException {
         try (var folder = DevFolder.claim(dir)) {
-            folder.createCluster(one);
+            folder.createCluster(one, null, Settings.DEFAULT);
         }
         var refused = expect(Exit.UNAVAILABLE, 0, "dev", "add", "--dir", dir.toString());
         assertTrue(refused.contains("no node of " + dir + " answers"), refused);
@@ -129,7 +130,7 @@ class DevAddTest {
     void nodeNeverJoinsAnotherCluster(@TempDir Path dir) throws IOException, StartException {
         var ours = dir.resolve("ours");
         try (var folder = DevFolder.claim(ours)) {
-            folder.createCluster(one);
+            folder.createCluster(one, null, Settings.DEFAULT);
         }
         try (var other = BellProcess.start("serve", "--new", "--dir",
                 dir.resolve("other").toString(), "--http", one.http(1).toString(), "--peer",
@@ -158,7 +159,8 @@ class DevAddTest {
         var full = dir.resolve("full");
         try (var folder = DevFolder.claim(full)) {
             folder.createCluster(
-                    new DevLayout(7, ports, ports + 2 * PORTS_PER_KIND, ports + PORTS_PER_KIND));
+                    new DevLayout(7, ports, ports + 2 * PORTS_PER_KIND, ports + PORTS_PER_KIND),
+                    null, Settings.DEFAULT);
         }
         var eighth = expect(Exit.USAGE, 0, "dev", "add", "--dir", full.toString());
         assertTrue(eighth.contains("it has 7 nodes"), eighth);
@@ -166,7 +168,8 @@ class DevAddTest {
 
         var tight = dir.resolve("tight");
         try (var folder = DevFolder.claim(tight)) {
-            folder.createCluster(new DevLayout(3, ports, ports + 3, ports + 6));
+            folder.createCluster(new DevLayout(3, ports, ports + 3, ports + 6), null,
+                    Settings.DEFAULT);
         }
         var overlap = expect(Exit.USAGE, 0, "dev", "add", "--dir", tight.toString());
         assertTrue(overlap.contains("overlap for 4 nodes"), overlap);

@@ -20,8 +20,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.offline.BackupRestore;
-import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.server.offline.OfflineTools;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Machines;
@@ -189,10 +188,10 @@ class SecureNetworkTest {
         awaitText("has caught up", serve(4, invitation));
     }
 
-    private Authority authorityIn(Path folder) throws StartException {
+    private Authority authorityIn(Path folder) throws StartException, IOException {
         var backup = dir.resolve("stolen.backup");
-        FolderBackup.write(folder, backup);
-        return requireNonNull(SecuritySettings.of(BackupRestore.securityOf(backup))).authority();
+        OfflineTools.backUp(folder, backup);
+        return requireNonNull(SecuritySettings.of(OfflineTools.securityIn(backup))).authority();
     }
 
     @Test

@@ -1,8 +1,6 @@
 package org.bellwether.archive.importing.files;
 
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,14 +38,6 @@ public final class FileImport {
 
     /// Loads an RDB file, an AOF, or the directory of an AOF.
     ///
-    /// @throws ImportException if it fails
-    public static void load(Path path, ImportOptions options, ImportReporter reporter)
-            throws IOException {
-        try (var data = SavedData.open(path, options.spool())) {
-            load(data, false, false, options, reporter);
-        }
-    }
-
     /// @param acceptsPart  whether to load a corrupt file up to the corruption
     /// @param flushesFirst whether an AOF replaces the old keys without a [StagedCopy]
     /// @throws ImportException if it fails

@@ -12,10 +12,6 @@ public record PortPassword(List<Bytes> spellings) {
         spellings = List.copyOf(spellings);
     }
 
-    public static PortPassword of(String password) {
-        return new PortPassword(List.of(Bytes.utf8(password)));
-    }
-
     /// The time that it takes depends only on the length of what the client has sent.
     public boolean matches(byte[] sent) {
         boolean matches = false;

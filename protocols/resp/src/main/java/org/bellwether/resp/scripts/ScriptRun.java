@@ -330,11 +330,6 @@ final class ScriptRun implements ScriptContext {
     }
 
     @Override
-    public Limits limits() {
-        return host.store().limits();
-    }
-
-    @Override
     public int database() {
         return database;
     }
@@ -384,7 +379,7 @@ final class ScriptRun implements ScriptContext {
     @Override
     public Result.TypedPage scan(Read.Scan scan) {
         // No key is as long as such a prefix.
-        if (scan.prefix().length() > limits().keyBytesMax())
+        if (scan.prefix().length() > host.store().limits().keyBytesMax())
             return new Result.TypedPage(List.of(), List.of());
         var page = draft.scan(new Read.ScanDatabase(database, scan));
         // Under version 5, the leader runs a read again that has ended in this way.

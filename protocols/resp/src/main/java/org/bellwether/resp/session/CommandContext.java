@@ -2,14 +2,11 @@ package org.bellwether.resp.session;
 
 import java.util.concurrent.ThreadLocalRandom;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.redis.command.PlanContext;
 
 /// The environment of a command that runs both for a connection and inside a script. A script may run on another node than
 /// that of its client, where there is no connection.
 public interface CommandContext extends PlanContext {
-    Limits limits();
-
     /// Returns the limit for a published message with its channel.
     int messageBytesMax();
 

@@ -93,7 +93,6 @@ public final class Session implements CommandContext {
         return server.store().writeLimits().messageBytesMax();
     }
 
-    @Override
     public Limits limits() {
         return server.store().limits();
     }

@@ -26,6 +26,7 @@ import org.bellwether.log.Recovered;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.DirectHost;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.MachineReads;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.node.FaultyStorage;
@@ -105,7 +106,7 @@ class ReplayTest {
         tables.checksUntilRecovery = 3;
         LogReplay.apply(log, recovered, tables, machineOn(tables), Long.MAX_VALUE);
         assertEquals(LAST, tables.appliedIndex());
-        assertEquals(LAST - 2, machineOn(tables).size());
+        assertEquals(LAST - 2, MachineReads.keysIn(machineOn(tables)));
     }
 
     @Test

@@ -11,10 +11,10 @@ import org.bellwether.fields.FieldWriter;
 import org.bellwether.jobs.RedeliveryScope;
 import org.bellwether.machine.history.Histories;
 import org.bellwether.machine.history.SingleHistory;
+import org.bellwether.machine.rows.CoordinationCounts;
 import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.machine.rows.SettingsFields;
-import org.bellwether.machine.rows.SideRows;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public final class Catalog {
     ScriptPages scripts = ScriptPages.NONE;
     private Settings settings = Settings.DEFAULT;
     private RedeliveryScope queues = RedeliveryScope.NONE;
-    SideRows side = SideRows.NONE;
+    CoordinationCounts coordination = CoordinationCounts.NONE;
     /// From version 6 on they have their own rows, so that writes of collections do not copy them.
     Histories histories = Histories.NONE;
     KeptTotals kept = KeptTotals.NONE;
@@ -83,7 +83,7 @@ public final class Catalog {
             catalog.scripts = new ScriptPages(in.i64(), in.i64(), in.i32());
         if (!in.isAtEnd()) catalog.setSettings(SettingsFields.decode(in.bytes()));
         if (in.isAtEnd()) return catalog;
-        catalog.side = SideRows.read(in);
+        catalog.coordination = CoordinationCounts.read(in);
         catalog.histories = SingleHistory.read(in);
         if (!in.isAtEnd()) catalog.kept = KeptTotals.read(in);
         return catalog;
@@ -96,9 +96,9 @@ public final class Catalog {
             out.i32(spaces[i]).i64(keys[i]);
         if (hasLastingParts())
             out.i64(scripts.version()).i64(scripts.replacedAt()).i32(scripts.length());
-        if (hasSettings() || hasSideRowsOrHistory()) out.bytes(SettingsFields.encode(settings));
-        if (hasSideRowsOrHistory()) {
-            side.write(out);
+        if (hasSettings() || hasCoordinationOrHistory()) out.bytes(SettingsFields.encode(settings));
+        if (hasCoordinationOrHistory()) {
+            coordination.write(out);
             SingleHistory.write(histories.areSeparate() ? Histories.NONE : histories, out);
         }
         if (kept.pops() > 0) kept.write(out);
@@ -116,7 +116,7 @@ public final class Catalog {
         copy.garbage = garbage;
         copy.scripts = scripts;
         copy.settings = settings;
-        copy.side = side;
+        copy.coordination = coordination;
         copy.histories = histories;
         copy.kept = kept;
         copy.queues = queues;
@@ -127,14 +127,14 @@ public final class Catalog {
         return !settings.values().isEmpty();
     }
 
-    private boolean hasSideRowsOrHistory() {
-        return !side.equals(SideRows.NONE)
+    private boolean hasCoordinationOrHistory() {
+        return !coordination.equals(CoordinationCounts.NONE)
                 || !histories.areSeparate() && !histories.extents().isEmpty()
                 || kept.pops() > 0;
     }
 
-    public SideRows side() {
-        return side;
+    public CoordinationCounts coordination() {
+        return coordination;
     }
 
     public Histories histories() {
@@ -144,12 +144,13 @@ public final class Catalog {
     /// Whether the tables have rows that must stay when all keys are deleted, and are too many to be
     /// written again.
     boolean hasLastingRows(Stamp now) {
-        return side.outliveKeys(now) || !histories.routes().isEmpty() || histories.areSeparate();
+        return coordination.outliveKeys(now) || !histories.routes().isEmpty()
+                || histories.areSeparate();
     }
 
     /// Whether there are scripts, settings or counters, which stay when all keys are deleted.
     boolean hasLastingParts() {
-        return scripts.version() > 0 || hasSettings() || hasSideRowsOrHistory();
+        return scripts.version() > 0 || hasSettings() || hasCoordinationOrHistory();
     }
 
     public KeptTotals kept() {

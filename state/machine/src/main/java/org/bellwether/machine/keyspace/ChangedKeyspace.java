@@ -114,7 +114,7 @@ public final class ChangedKeyspace implements Keyspace {
     public RowChanges finish(long applied, int nextVersion, boolean isTick) {
         history.finish(this, nextVersion, isTick);
         if (catalog().hasGarbage()) {
-            long added = rows.addedBlocks();
+            long added = rows.size().addedBlocks();
             Garbage.remove(this, rows, added + (isTick ? GARBAGE_PER_TICK : GARBAGE_PER_ENTRY));
         }
         return rows.finish(
@@ -290,7 +290,7 @@ public final class ChangedKeyspace implements Keyspace {
     /// Lets a change throw a [WorkLimitException] once [#changedRows] or [#changedBytes] exceed these
     /// numbers. The changes must be dropped then.
     public void limitChanges(int rowsMax, long bytesMax) {
-        rows.limitChanges(rowsMax, bytesMax);
+        rows.size().limit(rowsMax, bytesMax);
     }
 
     /// Returns the number of different rows that were written or deleted.
@@ -300,7 +300,7 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Returns the size of their keys and their new values.
     public long changedBytes() {
-        return rows.changedBytes();
+        return rows.size().changedBytes();
     }
 
     ChangedRows rows() {
@@ -313,7 +313,7 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Returns the size of all values that were read from the tables or written so far.
     public long touchedBytes() {
-        return rows.touchedBytes();
+        return rows.size().touchedBytes();
     }
 
     /// Returns the size of the different blocks that were written since [#resetChangedBlockBytes]. It does not depend on earlier
@@ -329,7 +329,7 @@ public final class ChangedKeyspace implements Keyspace {
     /// Returns by how many the rows with a deadline have grown, or shrunk. A large one counts several
     /// times.
     public long addedExpiringRows() {
-        return rows.addedExpiring();
+        return rows.size().addedExpiring();
     }
 
     /// Returns the number of all rows.
@@ -490,7 +490,7 @@ public final class ChangedKeyspace implements Keyspace {
             replaced = Items.of(this, key, current, batch.previousValueBytesMax());
         put(rowKey, after);
         hasOpenRevision |= current != null || after != null;
-        if (current != null && catalog.side.traits() > 0 && Items.isString(current)
+        if (current != null && catalog.coordination.traits() > 0 && Items.isString(current)
                 && (traits != null || after == null || !Items.isString(after)))
             TraitsRow.remove(this, rowKey);
         if (traits != null && !traits.equals(Traits.NONE)) TraitsRow.add(this, rowKey, traits);
@@ -637,7 +637,7 @@ public final class ChangedKeyspace implements Keyspace {
         kept.scripts.write(pages, rows);
         var catalog = rows.editCatalog();
         catalog.setSettings(kept.settings());
-        catalog.side = kept.side.cleared();
+        catalog.coordination = kept.coordination.cleared();
         catalog.histories = SingleHistory.of(HistoryRoutes.NONE,
                 kept.histories.extent(Histories.SINGLE).cleared());
     }

@@ -15,8 +15,6 @@ import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.history.Histories;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.machine.tree.Tree;
-import org.bellwether.machine.tree.WorkLimitException;
-import org.bellwether.memory.HeapSizes;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.OverlayView;
 import org.bellwether.storage.RowReader;
@@ -27,13 +25,17 @@ import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// The rows with the changes of one entry. The tables stay unchanged.
+///
+/// A row that the entry has changed is in exactly one of [#rows] and [#packed]. Any other row is
+/// in the [#storage], unless that is [#cleared]. The other fields that hold rows are only faster
+/// ways to these, and must agree with them after each change.
 final class ChangedRows {
     /// The [Versioned#version] of the rows that are no keys.
     static final long OWN_ROW = 0;
-    /// The entry forgets a replaced value above this size. A short command such as `DEL` can replace more than the heap holds.
-    /// And the checksum of a block is cheapest at once, while the processor's cache has it.
+    /// The entry forgets a replaced value above this size, because a short command such as `DEL`
+    /// can replace more than the heap holds. The checksum of a block is also cheapest at once,
+    /// while the CPU's cache has it.
     private static final int KEPT_BYTES_MAX = 256;
-
     /// After so many rows, it forgets all replaced values.
     private static final int KEEPING_ROWS_MAX = 1024;
     /// Memory of a changed row beside its bytes.
@@ -43,37 +45,39 @@ final class ChangedRows {
     private static final int RECENT_BLOCKS = 256;
     private static final @Nullable Row[] NO_BLOCKS = {};
 
+    // Where the rows are.
     private final RowReader storage;
+    /// Whether this entry has deleted all rows in the storage.
+    private boolean cleared;
     /// In the order of their first change.
     private final Map<Bytes, Row> rows;
-    /// The changed rows that are not in [#rows]; null unless the entry is large.
+    /// Small keys that were changed once; null unless the entry is large.
     private @Nullable PackedChanges packed;
+
+    // Faster ways to them. For a row in `rows`, they hold that same object.
     /// The row that was read last, because a command reads the same row several times.
     private @Nullable Row lastRow;
     /// By the lowest bits of their IDs. The commands of an entry pass through the same upper blocks
     /// of a tree, and find them here without a key or a lookup in the tables.
     private @Nullable Row[] recentBlocks = NO_BLOCKS;
-    /// Whether all rows in the storage were deleted by this entry.
-    private boolean cleared;
-    /// The checksum of the tables without the forgotten values.
-    private TableChecksum.Sum sum;
-    private long touchedBytes;
-    private long writes;
-    private long changedBytes;
-    /// The same with the gaps behind large values in the heap.
-    private long heapBytes;
-    private int rowsMax = Integer.MAX_VALUE;
-    private long changedBytesMax = Long.MAX_VALUE;
-    /// The changed rows in key order; null until a script lists keys.
+    /// The current values of all changed rows, in key order; null until a script lists keys.
     private @Nullable NavigableMap<Bytes, @Nullable Versioned> sorted;
-    private long addedBlocks;
-    private long addedExpiring;
-    private long changedBlockBytes;
-    private int resets;
+
+    // The state of the tables after this entry.
+    /// The checksum of the storage without the forgotten values. [#finish] adds all other changes.
+    private TableChecksum.Sum sum;
     private long count;
+    /// A copy of the storage's catalog, from its first change on.
     private Catalog catalog;
     private boolean isCatalogChanged;
     private final Histories historiesBefore;
+
+    // How much the entry has done.
+    private final ChangeSize size = new ChangeSize();
+    private long writes;
+    /// The size of the blocks that were changed in this round. Each counts once.
+    private long changedBlockBytes;
+    private int round;
 
     /// A key with its value before this entry and its current value.
     private static final class Row {
@@ -84,8 +88,8 @@ final class ChangedRows {
         int omittedBytes;
         @Nullable
         Versioned now;
-        /// The number of resets when this row was added to the changed blocks.
-        int countedAt = -1;
+        /// The last round in which this row was added to the changed blocks.
+        int countedIn = -1;
         boolean isChanged;
         /// Whether this object is only a copy of a packed change.
         boolean isPacked;
@@ -133,7 +137,7 @@ final class ChangedRows {
         if (change != null) row = new Row(change);
         if (row == null) {
             row = new Row(key, cleared ? null : storage.get(key));
-            if (row.before != null) touchedBytes += row.before.value().length();
+            size.onRead(row.before);
         }
         lastRow = row;
         return row;
@@ -173,55 +177,41 @@ final class ChangedRows {
     }
 
     private void put(Row row, @Nullable Versioned after) {
-        var key = row.key;
-        int added = (after == null ? 0 : 1) - (row.now == null ? 0 : 1);
-        count += added;
-        addedExpiring += expiringRows(after) - expiringRows(row.now);
-        if (added != 0 && catalog.hasSpaces()) {
-            int space = RowKeys.spaceOf(key);
-            if (space != 0) editCatalog().count(space, added);
-        }
-        if (after != null) touchedBytes += after.value().length();
+        countRows(row.key, (after == null ? 0 : 1) - (row.now == null ? 0 : 1));
+        size.onChange(row.key, row.now, after, !row.isChanged);
         writes++;
-        boolean isNew = !row.isChanged;
-        if (row.isPacked) Objects.requireNonNull(packed).remove(key);
-        if (isNew || row.isPacked) rows.put(key, row);
-        row.isPacked = false;
-        row.isChanged = true;
-        changedBytes += length(after) + (isNew ? key.length() : -length(row.now));
-        heapBytes += HeapSizes.ofArray(length(after))
-                + (isNew ? key.length() : -HeapSizes.ofArray(length(row.now)));
+        moveToChanged(row);
         row.now = after;
         if (sorted != null) sorted.put(row.key, after);
-        if (changedRows() > rowsMax)
-            throw new WorkLimitException("write", changedRows(), rowsMax,
-                    "changed keys and blocks");
-        if (changedBytes > changedBytesMax)
-            throw new WorkLimitException("write", changedBytes, changedBytesMax, "changed bytes");
+        size.requireWithinLimit(changedRows());
+        forgetReplacedValueIfLarge(row);
+    }
+
+    private void countRows(Bytes key, int added) {
+        count += added;
+        if (added == 0 || !catalog.hasSpaces()) return;
+        int space = RowKeys.spaceOf(key);
+        if (space != 0) editCatalog().count(space, added);
+    }
+
+    /// Makes this object the one in [#rows].
+    private void moveToChanged(Row row) {
+        if (row.isPacked) Objects.requireNonNull(packed).remove(row.key);
+        if (!row.isChanged || row.isPacked) rows.put(row.key, row);
+        row.isPacked = false;
+        row.isChanged = true;
+    }
+
+    private void forgetReplacedValueIfLarge(Row row) {
         var before = row.before;
         int keptBytesMax = changedRows() > KEEPING_ROWS_MAX ? 0 : KEPT_BYTES_MAX;
         if (before == null || before.value().length() <= keptBytesMax) return;
         // RowTotals reads the length of an upload from its row, which is no larger than a block.
-        if (RowKeys.isUpload(key)) return;
+        if (RowKeys.isUpload(row.key)) return;
         sum.remove(row.key, before);
         row.omittedBytes = before.value().length();
         row.before = new Versioned(Bytes.EMPTY, before.created(), before.modified(),
                 before.version(), before.expires());
-    }
-
-    /// A large row counts several times, as it does for a block.
-    private static int expiringRows(@Nullable Versioned row) {
-        return row == null || row.expires() == Versioned.NEVER
-                ? 0
-                : 1 + row.value().length() / Tree.BLOCK_BYTES_MAX;
-    }
-
-    long addedExpiring() {
-        return addedExpiring;
-    }
-
-    private static int length(@Nullable Versioned row) {
-        return row == null ? 0 : row.value().length();
     }
 
     /// Returns a number that rises with every change.
@@ -229,9 +219,8 @@ final class ChangedRows {
         return writes;
     }
 
-    void limitChanges(int newRowsMax, long bytesMax) {
-        rowsMax = newRowsMax;
-        changedBytesMax = bytesMax;
+    ChangeSize size() {
+        return size;
     }
 
     int changedRows() {
@@ -239,11 +228,7 @@ final class ChangedRows {
     }
 
     long heapBytes() {
-        return heapBytes + (long) ROW_OBJECT_BYTES * changedRows();
-    }
-
-    long changedBytes() {
-        return changedBytes;
+        return size.heapBytes() + (long) ROW_OBJECT_BYTES * changedRows();
     }
 
     /// Returns the rows in key order. The result is valid until the next change.
@@ -283,7 +268,7 @@ final class ChangedRows {
         if (recentBlocks.length == 0) recentBlocks = new Row[RECENT_BLOCKS];
         row.blockId = id;
         // A large block would hold memory that nothing counts.
-        recentBlocks[slotOf(id)] = length(row.now) <= Tree.BLOCK_BYTES_MAX ? row : null;
+        recentBlocks[slotOf(id)] = ChangeSize.length(row.now) <= Tree.BLOCK_BYTES_MAX ? row : null;
         return row;
     }
 
@@ -297,8 +282,8 @@ final class ChangedRows {
         // The last row may be another object for this block.
         if (lastRow != null && !row.isChanged && lastRow.key.equals(row.key)) lastRow = row;
         put(row, bytes == null ? null : ownRow(Bytes.wrap(bytes), Versioned.NEVER));
-        if (bytes == null || row.countedAt == resets) return;
-        row.countedAt = resets;
+        if (bytes == null || row.countedIn == round) return;
+        row.countedIn = round;
         changedBlockBytes += bytes.length;
     }
 
@@ -307,7 +292,7 @@ final class ChangedRows {
     }
 
     void resetChangedBlockBytes() {
-        resets++;
+        round++;
         changedBlockBytes = 0;
     }
 
@@ -315,13 +300,7 @@ final class ChangedRows {
     void addBlock(long id, byte[] bytes) {
         asRecent(id, new Row(RowKeys.ofBlock(id), null));
         putBlock(id, bytes);
-        addedBlocks += Math.ceilDiv(bytes.length, Tree.BLOCK_BYTES_MAX);
-    }
-
-    /// Returns the number of new blocks. A large one counts several times, as it does for
-    /// [Garbage].
-    long addedBlocks() {
-        return addedBlocks;
+        size.onBlockAdded(bytes.length);
     }
 
     /// Returns the keys of some rows in the storage that have expired. This entry may have changed them since.
@@ -331,10 +310,6 @@ final class ChangedRows {
 
     long count() {
         return count;
-    }
-
-    long touchedBytes() {
-        return touchedBytes;
     }
 
     Catalog catalog() {
@@ -350,8 +325,7 @@ final class ChangedRows {
 
     void clear() {
         if (count > 0 || isCatalogChanged) writes++;
-        changedBytes = 0;
-        heapBytes = 0;
+        size.onCleared();
         sorted = null;
         cleared = true;
         sum = new TableChecksum.Sum();

@@ -3,8 +3,8 @@ package org.bellwether.machine.keyspace;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
+import org.bellwether.machine.rows.CoordinationCounts;
 import org.bellwether.machine.rows.RowKeys;
-import org.bellwether.machine.rows.SideRows;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the rows of leases and traits in salvaged tables agree with each other and with the keys.
@@ -50,7 +50,7 @@ final class LeaseRepair {
     }
 
     /// Numbers the leases and their keys again, and returns the counts for the catalog.
-    SideRows renumber(SideRows before) {
+    CoordinationCounts renumber(CoordinationCounts before) {
         rows.deleteAll(SLOTS);
         rows.deleteAll(LEASED_KEYS);
         rows.forEach(LEASES, (rowKey, row) -> {
@@ -62,7 +62,7 @@ final class LeaseRepair {
             lastSerial = Math.max(lastSerial, old.serial());
         });
         rows.forEach(TRAITS, this::attach);
-        return new SideRows(Math.max(lastSerial, before.lastSerial()), leases, traits,
+        return new CoordinationCounts(Math.max(lastSerial, before.lastSerial()), leases, traits,
                 before.outcomesUntil());
     }
 

@@ -28,7 +28,7 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
 
     /// Returns null if there is no such lease.
     public static @Nullable LeaseRow find(Keyspace keyspace, long id) {
-        if (keyspace.catalog().side.leases() == 0) return null;
+        if (keyspace.catalog().coordination.leases() == 0) return null;
         var row = keyspace.row(RowKeys.ofLease(id));
         return row == null ? null : decode(id, row);
     }
@@ -38,7 +38,7 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
         return new LeaseRow(id, in.i64(), in.i64(), in.text(), in.i32(), in.i32(), in.i32());
     }
 
-    /// @param slot less than `SideRows.leases`
+    /// @param slot less than `CoordinationCounts.leases`
     public static long idAt(Keyspace keyspace, int slot) {
         return new FieldReader(keyspace.required(RowKeys.ofLeaseSlot(slot)).array()).i64();
     }
@@ -46,7 +46,7 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
     /// Returns a positive ID that is unused, and was not chosen before. The leader's time is part of
     /// it, because a restore sets the serial number back while clients keep their IDs.
     public static long newId(ChangedKeyspace keyspace) {
-        long serial = keyspace.catalog().side.lastSerial() + 1;
+        long serial = keyspace.catalog().coordination.lastSerial() + 1;
         // Released rules keep their IDs, unless the cluster was recovered.
         boolean hasTime = keyspace.rulesVersion() >= RulesVersion.V7
                 || !RevisionGap.allIn(keyspace.catalog().settings()).isEmpty();
@@ -78,9 +78,10 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
     public static void grant(ChangedKeyspace keyspace, LeaseEdit.Grant grant) {
         if (find(keyspace, grant.id()) != null) return;
         var catalog = keyspace.rows().editCatalog();
-        int slot = catalog.side.leases();
-        catalog.side = catalog.side.withNewLease();
-        new LeaseRow(grant.id(), catalog.side.lastSerial(), grant.ttlMillis(), grant.owner(), slot,
+        int slot = catalog.coordination.leases();
+        catalog.coordination = catalog.coordination.withNewLease();
+        new LeaseRow(grant.id(), catalog.coordination.lastSerial(), grant.ttlMillis(),
+                grant.owner(), slot,
                 0, 0).storeAt(keyspace, slot);
         keyspace.notifier().leaseChanged(grant.id());
     }
@@ -89,14 +90,14 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
     public static void drop(ChangedKeyspace keyspace, long id) {
         var lease = find(keyspace, id);
         if (lease == null) return;
-        int lastSlot = keyspace.catalog().side.leases() - 1;
+        int lastSlot = keyspace.catalog().coordination.leases() - 1;
         var last = find(keyspace, idAt(keyspace, lastSlot));
         if (last != null && last.id != id) last.storeAt(keyspace, lease.slot);
         var rows = keyspace.rows();
         rows.put(RowKeys.ofLeaseSlot(lastSlot), null);
         rows.put(RowKeys.ofLease(id), null);
         var catalog = rows.editCatalog();
-        catalog.side = catalog.side.withoutLease();
+        catalog.coordination = catalog.coordination.withoutLease();
         keyspace.notifier().leaseChanged(id);
     }
 

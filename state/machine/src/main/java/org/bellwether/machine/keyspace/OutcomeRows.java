@@ -10,9 +10,12 @@ public final class OutcomeRows {
 
     private OutcomeRows() {}
 
-    /// Returns the ID of an outcome whose deadline has long passed; null for any other row. Rows are
-    /// removed when they are due, so the clock has skipped that time, and a new leader may have read
-    /// it from a wrong wall clock.
+    /// Returns the ID of the outcome in this row if its deadline passed over a minute ago; otherwise
+    /// null.
+    ///
+    /// The leader removes rows when they are due, so such an outcome shows that the cluster's clock
+    /// has jumped, as it does after a downtime. If a wrong wall clock caused the jump, little real
+    /// time has passed, and the client may still repeat its write.
     public static @Nullable Bytes idIfOverdue(Keyspace keyspace, Bytes rowKey) {
         var id = RowKeys.idOfOutcome(rowKey);
         var row = id == null ? null : keyspace.row(rowKey);
@@ -27,9 +30,10 @@ public final class OutcomeRows {
         return row == null ? null : row.value();
     }
 
+    /// The catalog notes the latest deadline, so that a flush knows whether it must spare such rows.
     public static void add(ChangedKeyspace keyspace, Bytes id, Bytes content, long deadline) {
         keyspace.rows().put(RowKeys.ofOutcome(id), ChangedRows.ownRow(content, deadline));
         var catalog = keyspace.rows().editCatalog();
-        catalog.side = catalog.side.withOutcomeUntil(deadline);
+        catalog.coordination = catalog.coordination.withOutcomeUntil(deadline);
     }
 }

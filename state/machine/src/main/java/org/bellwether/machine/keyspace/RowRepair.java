@@ -63,11 +63,11 @@ public final class RowRepair {
             assignUnknownSpaces(catalog);
         }
         doubts.begin(catalog, isCurrent);
-        noteLostSideRows(catalog, isCurrent);
+        noteLostCoordinationRows(catalog, isCurrent);
         var leases = new LeaseRepair(rows, doubts);
         leases.dropKeysWithoutLease();
         rows.forEach(Bytes.EMPTY, this::keepIfWhole);
-        catalog.side = leases.renumber(catalog.side);
+        catalog.coordination = leases.renumber(catalog.coordination);
         if (!new KeptPopsRepair(rows, doubts).run(catalog, isCurrent)) losses.add(Loss.KEPT_POPS);
         keepScriptsIfWhole(catalog, isCurrent);
         deleteLeftovers(catalog);
@@ -103,14 +103,14 @@ public final class RowRepair {
         }
     }
 
-    private void noteLostSideRows(Catalog catalog, boolean isCurrent) {
-        var side = catalog.side;
-        if ((!isCurrent || side.traits() > 0 || side.leases() > 0)
+    private void noteLostCoordinationRows(Catalog catalog, boolean isCurrent) {
+        var coordination = catalog.coordination;
+        if ((!isCurrent || coordination.traits() > 0 || coordination.leases() > 0)
                 && (doubts.mayHaveLostRows(LeaseRepair.TRAITS)
                         || doubts.mayHaveLostRows(LeaseRepair.LEASES)))
             losses.add(Loss.TRAITS);
         long nowMillis = rows.tables().metadata().stamp().elapsedMillis();
-        if ((!isCurrent || side.outcomesUntil() > nowMillis)
+        if ((!isCurrent || coordination.outcomesUntil() > nowMillis)
                 && doubts.mayHaveLostRows(RowKeys.ofOutcome(Bytes.EMPTY)))
             losses.add(Loss.OUTCOMES);
     }

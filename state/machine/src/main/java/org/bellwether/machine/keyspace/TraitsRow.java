@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 public record TraitsRow(Traits traits, long serial, int number) {
     /// Looks for no row in a cluster that has no traits.
     private static @Nullable TraitsRow find(Keyspace keyspace, Bytes rowKey) {
-        if (keyspace.catalog().side.traits() == 0) return null;
+        if (keyspace.catalog().coordination.traits() == 0) return null;
         return decodeIfAny(keyspace.row(RowKeys.ofTraits(rowKey)));
     }
 
     /// Returns whether a key of database 0 has a lease. It may block.
     public static boolean isLeased(Catalog catalog, Function<Bytes, @Nullable Versioned> rows,
             Bytes key) {
-        if (catalog.side.leases() == 0) return false;
+        if (catalog.coordination.leases() == 0) return false;
         var row = decodeIfAny(rows.apply(RowKeys.ofTraits(catalog.rowKey(0, key))));
         return row != null && row.serial != 0;
     }
@@ -93,6 +93,6 @@ public record TraitsRow(Traits traits, long serial, int number) {
 
     private static void count(ChangedKeyspace keyspace, int added) {
         var catalog = keyspace.rows().editCatalog();
-        catalog.side = catalog.side.withMoreTraits(added);
+        catalog.coordination = catalog.coordination.withMoreTraits(added);
     }
 }
