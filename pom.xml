@@ -42,7 +42,7 @@
 
   <properties>
     <!-- The version of the program, its packages and its libraries stands only here. -->
-    <revision>0.5.0</revision>
+    <revision>0.6.0</revision>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
@@ -87,7 +87,6 @@
     <rocksdb.platform>linux64</rocksdb.platform>
     <jmh.version>1.37</jmh.version>
     <async.profiler.version>4.4</async.profiler.version>
-    <ratis.version>3.3.0</ratis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <micrometer.version>1.18.0</micrometer.version>
     <!-- The version that Micrometer uses. -->
