@@ -21,8 +21,8 @@ final class Turns {
     private static final Duration NATIVE_WARM_UP = Duration.ofSeconds(4);
     /// The warm-up of JVMs grows with the code that they compile. The time of a compiler does not
     /// show whether it is done, because the compiler of a busy node yields to the requests.
-    private static final Duration WARM_UP_PER_SERVING_JVM = Duration.ofSeconds(11);
-    private static final Duration WARM_UP_PER_LOAD = Duration.ofSeconds(3);
+    private static final Duration WARM_UP_PER_SERVING_JVM = Duration.ofSeconds(30);
+    private static final Duration WARM_UP_PER_LOAD = Duration.ofSeconds(9);
 
     private final Map<Turn, Schedule> schedules = new LinkedHashMap<>();
     private final Map<Turn, List<Sample>> samples = new HashMap<>();
