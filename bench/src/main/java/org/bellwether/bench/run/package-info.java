@@ -1,4 +1,4 @@
-/// `bench/run`: measures Bellwether beside its peers, and writes `bench/RESULTS.md` with its charts.
+/// `bench/run`: measures Bellwether beside its peers, and writes `bench/RESULTS.md` with its chart.
 @NullMarked
 package org.bellwether.bench.run;
 

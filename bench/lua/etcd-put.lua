@@ -1,9 +1,0 @@
-package.path = os.getenv("BENCH_LUA") .. "/?.lua;" .. package.path
-local common = require("common")
-
-function init()
-  request = common.cycle(function(key)
-    return wrk.format("POST", "/v3/kv/put", { ["Content-Type"] = "application/json" },
-      '{"key":"' .. common.base64(key) .. '","value":"' .. common.base64(common.value) .. '"}')
-  end)
-end
