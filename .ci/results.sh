@@ -8,13 +8,17 @@ results_file=.ci/results.tsv
 # The runs that were saved for other clones.
 saved_file=.ci/saved-results.tsv
 
-# Prints the current commit, or nothing if the files differ from it. A commit that only saves
-# results stands for its parent.
-clean_commit() {
-    local changes commit=HEAD
-    changes="$(git status --porcelain 2>/dev/null)" && [ -z "$changes" ] || return 0
+# Prints the current commit. One that only saves results stands for its parent.
+tested_commit() {
+    local commit=HEAD
     while [ "$(git diff --name-only "$commit~" "$commit" -- 2>/dev/null)" = "$saved_file" ]; do commit+="~"; done
     git rev-parse "$commit"
+}
+
+# Prints that commit, or nothing if the files differ from it.
+clean_commit() {
+    local changes
+    if changes="$(git status --porcelain 2>/dev/null)" && [ -z "$changes" ]; then tested_commit; fi
 }
 
 # Git's own message explains a missing repository, or one of another user.
@@ -31,10 +35,8 @@ recorded_runs() {
 }
 
 save_results() {
-    local runs
     require_valid_record
-    runs="$(recorded_runs)"
-    [ -z "$runs" ] || echo "$runs" >"$saved_file"
+    { recorded_runs >"$saved_file.new" && mv "$saved_file.new" "$saved_file"; } || exit 2
     rm -f "$results_file"
     echo "Commit $saved_file, and nothing else with it."
 }
@@ -90,7 +92,7 @@ print_results() {
         IFS=$'\t' read -r commit result seconds note <<<"$(latest_run "$part")"
         if ! git merge-base --is-ancestor "${commit:-HEAD}" HEAD 2>/dev/null; then
             note="a commit outside this history; $note"
-        elif later="$(git rev-list --count "$commit..HEAD")" && [ "$later" != 0 ]; then
+        elif later="$(git rev-list --count "${commit:-HEAD}..$(tested_commit)")" && [ "$later" != 0 ]; then
             note="an older commit, $later behind${note:+; $note}"
         fi
         result="${result:-missing}"

@@ -25,6 +25,9 @@ jobs:
       options: --init --privileged
     steps:
       - uses: actions/checkout@v5
+        with:
+          # Results count only for commits in the history.
+          fetch-depth: 0
       - uses: ./.github/actions/setup
       - uses: azure/setup-helm@v4
       - run: apt-get install -qq buildah

@@ -126,7 +126,7 @@ class TestRunnerTest {
     void aNewCloneContinuesFromTheSavedResults() throws IOException {
         run(1, "two=failure .ci/run usual one two");
         takeSteps();
-        expect("one +passed .*\ntwo +failed .*\nthree +passed",
+        expect("one +passed +\\w+ +\\d+ *\ntwo +failed .*\nthree +passed",
                 run(1, ".ci/run save; commit; git clone -q . ../clone; cd ../clone; .ci/run all"));
         assertEquals(List.of("package", "three"), takeSteps());
     }
