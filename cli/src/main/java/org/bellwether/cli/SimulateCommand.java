@@ -1,9 +1,6 @@
 package org.bellwether.cli;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.bellwether.cli.logging.LogbackSetup;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -39,9 +36,7 @@ final class SimulateCommand implements Runnable {
     private boolean trace;
 
     private final AtomicInteger done = new AtomicInteger();
-    private final AtomicInteger wrong = new AtomicInteger();
-    /// The seeds whose run threw an exception.
-    private final Queue<Long> crashed = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger shown = new AtomicInteger();
 
     @Override
     public void run() {
@@ -55,10 +50,8 @@ final class SimulateCommand implements Runnable {
             return !System.out.checkError();
         }));
         System.out.print(totals.summary());
-        if (wrong.get() == 0) return;
-        var wrongSeeds = Stream.concat(totals.failures().stream().map(Report::seed),
-                crashed.stream());
-        throw new Failure(Exit.NO, "wrong seeds: " + wrongSeeds.sorted().limit(50).toList());
+        var wrong = totals.wrongSeeds().stream().limit(50).toList();
+        if (!wrong.isEmpty()) throw new Failure(Exit.NO, "wrong seeds: " + wrong);
     }
 
     private void runSeed(long seed, SimulationTotals totals) {
@@ -67,18 +60,18 @@ final class SimulateCommand implements Runnable {
             totals.add(report);
             print(report);
         } catch (RuntimeException | Error bug) {
-            wrong.incrementAndGet();
-            crashed.add(seed);
+            totals.addCrash(seed);
             System.out.println("seed " + seed + " threw " + bug);
         }
         int finished = done.incrementAndGet();
         if (finished % SEEDS_PER_PROGRESS_LINE == 0)
-            System.err.printf("%d of %d seeds, %d wrong%n", finished, seeds, wrong.get());
+            System.err.printf("%d of %d seeds, %d wrong%n", finished, seeds,
+                    totals.wrongSeeds().size());
     }
 
     private void print(Report report) {
         if (!report.isClean()) {
-            if (wrong.incrementAndGet() <= REPORTS_SHOWN_MAX) System.out.println(report.describe());
+            if (shown.incrementAndGet() <= REPORTS_SHOWN_MAX) System.out.println(report.describe());
         } else if (trace || seeds == 1) {
             report.lines().forEach(System.out::println);
             System.out.println(report.describe());
