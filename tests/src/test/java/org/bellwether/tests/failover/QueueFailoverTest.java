@@ -75,8 +75,16 @@ class QueueFailoverTest {
         assertEquals(List.of(),
                 application.complaints().stream().filter(ERROR_REPLY.asPredicate()).toList(),
                 "error replies to " + name);
-        var exits = application.exits().stream().filter(BROKEN_CONNECTION.asPredicate().negate());
+        var exits = application.exits().stream().filter(words -> !isBrokenConnection(words));
         assertEquals(List.of(), exits.toList(), "exits of " + name);
+    }
+
+    /// If RQ's cleanup fails too, the error before it is the cause of the exit.
+    private static boolean isBrokenConnection(String lastWords) {
+        int cleanup = lastWords.indexOf(", in teardown");
+        if (cleanup >= 0) return BROKEN_CONNECTION.matcher(lastWords).region(0, cleanup).find();
+        var errors = lastWords.lines().filter(line -> line.contains("Error")).toList();
+        return !errors.isEmpty() && BROKEN_CONNECTION.matcher(errors.getLast()).find();
     }
 
     private static void checkNoneLost(QueueApplication application) {
