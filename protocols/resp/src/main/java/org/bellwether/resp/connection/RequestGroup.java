@@ -16,8 +16,8 @@ import org.bellwether.resp.session.Session;
 /// A few requests that have arrived together, so that the store can look up all their keys before
 /// the first one starts.
 ///
-/// Only a read, a write or a script may have others behind it. Any other command can change the
-/// limits or the consistency, or end the connection, so it closes its group.
+/// A read, a write, a script or a request that is too large may have others behind it. Any other
+/// command can change the limits or the consistency, or end the connection, so it closes its group.
 final class RequestGroup {
     static final int SIZE_MAX = 32;
 
@@ -29,7 +29,7 @@ final class RequestGroup {
         this.session = session;
     }
 
-    /// Adds a request. Any other result of the parser closes the group.
+    /// A result that is no request closes the group.
     void add(ParseResult parsed) {
         if (parsed instanceof ParseResult.Request(var arguments)) {
             requests.add(requestOf(arguments));

@@ -54,7 +54,7 @@ final class ChangedRows {
     /// Small keys that were changed once; null unless the entry is large.
     private @Nullable PackedChanges packed;
 
-    // Faster ways to them. For a row in `rows`, they hold that same object.
+    // Faster ways to them. For a row in `rows`, the first two hold that same object.
     /// The row that was read last, because a command reads the same row several times.
     private @Nullable Row lastRow;
     /// By the lowest bits of their IDs. The commands of an entry pass through the same upper blocks
