@@ -22,5 +22,6 @@ class SettingTest {
                 List.of("allow-app-config", "allow-flushdb", "redeliver-all", "redeliver-exclude"),
                 addedIn(7));
         assertEquals(List.of("redeliver-auto"), addedIn(8));
+        assertEquals(List.of("allow-redis-conf"), addedIn(9));
     }
 }

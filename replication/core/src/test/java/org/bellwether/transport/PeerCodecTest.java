@@ -42,7 +42,8 @@ class PeerCodecTest {
         assertTrue(kinds.containsAll(kindsOf(Message.class)));
     }
 
-    /// The last type of release 0.4.0 is `PONG`, and that of 0.5.0 is `JOBS_RECORDED`.
+    /// The last type of release 0.4.0 is `PONG`, that of 0.5.0 `JOBS_RECORDED`, and that of 0.6.0
+    /// `LATE_JOBS`.
     @Test
     void newMessageClaimsNoReleasedVersion() {
         for (var message : new RandomMessages(1, 1).peerMessages()) {
@@ -50,6 +51,8 @@ class PeerCodecTest {
             assertTrue(type <= PeerCodec.PONG || !message.isKnownIn(RulesVersion.V7),
                     message::toString);
             assertTrue(type <= PeerCodec.JOBS_RECORDED || !message.isKnownIn(RulesVersion.V8),
+                    message::toString);
+            assertTrue(type <= PeerCodec.LATE_JOBS || !message.isKnownIn(RulesVersion.V9),
                     message::toString);
         }
     }

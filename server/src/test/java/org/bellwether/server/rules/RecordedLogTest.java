@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /// behaviour needs a new version. `src/test/rules/README.md` says how a log is recorded.
 class RecordedLogTest {
     private static final int FIRST_RECORDED_VERSION = 4;
-    private static final int LAST_RELEASED_VERSION = RulesVersion.V8;
+    private static final int LAST_RELEASED_VERSION = RulesVersion.V9;
     /// A restart shows that the program also reads the rows of that version.
     private static final int ENTRIES_PER_RESTART = 10;
     private static final List<Recording> RECORDINGS = new ArrayList<>();
@@ -45,7 +45,8 @@ class RecordedLogTest {
         for (var name : List.of(CoordinationRecorder.LOG, Version6RareCases.LOG,
                 Version7Recorder.COORDINATION_LOG, Version7Recorder.RARE_CASES_LOG,
                 Version8Recorder.COORDINATION_LOG, Version8Recorder.RARE_CASES_LOG,
-                Version8Recorder.STRINGS_LOG))
+                Version8Recorder.STRINGS_LOG, Version9Recorder.COORDINATION_LOG,
+                Version9Recorder.RARE_CASES_LOG, Version9Recorder.MOVES_LOG))
             RECORDINGS.add(Recording.read(name));
     }
 
@@ -117,6 +118,8 @@ class RecordedLogTest {
                 inHex(Version7Encodings.record()));
         assertIterableEquals(inHex(Recording.read(Version8Encodings.NAME).entries()),
                 inHex(Version8Encodings.record()));
+        assertIterableEquals(inHex(Recording.read(Version9Recorder.ENCODINGS).entries()),
+                inHex(Version9Recorder.recordEncodings()));
     }
 
     private static List<String> inHex(List<Recording.Entry> samples) {
