@@ -140,6 +140,20 @@ class FullDisksTest {
     }
 
     @Test
+    void transferFromAFullLeaderLetsWritesResume() throws IOException {
+        int leader = leader();
+        disk.fill(nodes.get(leader));
+        awaitRefusal(leader);
+
+        assertEquals(200, send(leader, "POST", "/v1/cluster/transfer", "").statusCode());
+
+        int other = (leader + 1) % nodes.size();
+        awaitWrite(other);
+        for (int i = 0; i < MORE_THAN_PREPARED; i++)
+            assertTrue(put(other, "over" + i % KEYS_WRITTEN_OVER) < 300);
+    }
+
+    @Test
     void fullFollowerStopsNoWrites_fullLeaderRefusesThem_thenAllNodes() throws IOException {
         int leader = leader();
         int follower = (leader + 1) % nodes.size();
