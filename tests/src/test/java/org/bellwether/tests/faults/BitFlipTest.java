@@ -147,7 +147,6 @@ class BitFlipTest {
             int end = (int) ByteBuffer.wrap(Files.readAllBytes(log.resolve("ballot")))
                     .getLong(SYNCED_AT);
             var segment = log.resolve("log-00000000000000000001");
-            var active = cluster.folder(voter).resolve("tables/active");
             for (int i = 0; i < 4; i++) {
                 var before = Files.readAllBytes(segment);
                 int at = flip(segment, 0, end);
@@ -157,15 +156,28 @@ class BitFlipTest {
                 if (i == 0) expectFound(cluster, voter, segment.getFileName().toString());
                 Files.write(segment, before);
             }
-            for (int i = 0; i < 2; i++) {
-                var before = Files.readAllBytes(active);
-                flip(active, 0, before.length);
-                expectRefusal(cluster, voter, active, "tables");
-                Files.write(active, before);
-            }
             traffic.awaitAcknowledged(SOME, cluster.others(voter));
             cluster.start(voter);
             cluster.awaitReady(voter);
+            traffic.awaitAcknowledged(SOME, cluster.nodes());
+            traffic.expectOneStory();
+        }
+    }
+
+    @Test
+    void tablesAreReplacedIfTheFileThatNamesThemIsCorrupt() throws Exception {
+        try (var cluster = new TestCluster(dir); var traffic = traffic(cluster, 5)) {
+            int voter = voter(cluster);
+            var active = cluster.folder(voter).resolve("tables/active");
+            for (int i = 0; i < 2; i++) {
+                traffic.awaitAcknowledged(20 * SOME, cluster.nodes());
+                cluster.stop(voter);
+                flip(active, 0, (int) Files.size(active));
+                cluster.start(voter);
+                Await.until("the repair of n" + voter,
+                        () -> cluster.text(voter).contains("the data was replaced"));
+                cluster.awaitReady(voter);
+            }
             traffic.awaitAcknowledged(SOME, cluster.nodes());
             traffic.expectOneStory();
         }
