@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.Debugger;
@@ -37,6 +38,10 @@ class KillPointsTest {
 
     /// Keep no log, so that it is compacted as soon as possible.
     private static final String[] KEEP_LITTLE = {"--log-keep", "0", "--log-keep-time", "0s"};
+
+    /// A node's ID decides whether its first flush comes before the first segment is full.
+    private static final Set<KillPoint> NEED_MORE_WRITES = Set
+            .of(KillPoint.SEGMENT_CREATED_NOT_USED, KillPoint.BASE_NOT_WRITTEN);
 
     @TempDir
     Path dir;
@@ -106,13 +111,19 @@ class KillPointsTest {
                 fillUntil(cluster, leader, there);
                 cluster.kill(victim);
             }
-            try (var there = cluster.startArmed(victim, points.get(1))) {
-                // While the leader's log still has the entries that the node needs.
-                cluster.awaitReady(victim);
-                fillUntil(cluster, leader, there);
-                cluster.kill(victim);
+            for (var point : points.subList(1, points.size())) {
+                try (var there = cluster.startArmed(victim, point)) {
+                    if (NEED_MORE_WRITES.contains(point)) {
+                        // The node catches up while the leader's log still has the entries that it
+                        // needs. These alone may take it to the point.
+                        Await.until("n" + victim + " to be ready, or at " + point,
+                                () -> there.isThereWithin(STEP) || cluster.isReady(victim));
+                        fillUntil(cluster, leader, there);
+                    }
+                    there.awaitThere();
+                    cluster.kill(victim);
+                }
             }
-            killAtEveryStart(cluster, victim, points.subList(2, points.size()));
             cluster.start(victim);
             expectHealthy(cluster, traffic, points.getFirst());
             traffic.expectOneStory();

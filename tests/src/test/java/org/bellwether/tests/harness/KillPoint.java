@@ -79,10 +79,6 @@ public enum KillPoint {
     STARTING_READY(Scenario.STARTING, Role.FOLLOWER, "node.Node.run", "",
             "all entries known to be committed are applied, but the node has not contacted the others"),
 
-    SEGMENT_CREATED_NOT_USED(Scenario.COMPACTION, Role.FOLLOWER, "log.SegmentChain.add",
-            "log.SegmentedLog.roll",
-            "the next segment has its name, but no entry"),
-
     FLUSH_BEGINS(Scenario.COMPACTION, Role.FOLLOWER, "storage.rocksdb.Database.flush",
             "storage.rocksdb.RocksStorage.flush",
             "the tables are about to be saved"),
@@ -99,6 +95,10 @@ public enum KillPoint {
     TABLES_NAMED_NOT_SYNCED(Scenario.COMPACTION, Role.FOLLOWER, "disk.FolderDisk.syncNames",
             "disk.Disk.replace",
             "the file that activates the tables is renamed, but the folder is not synced"),
+
+    SEGMENT_CREATED_NOT_USED(Scenario.COMPACTION, Role.FOLLOWER, "log.SegmentChain.add",
+            "log.SegmentedLog.roll",
+            "the next segment has its name, but no entry"),
 
     BASE_NOT_WRITTEN(Scenario.COMPACTION, Role.FOLLOWER, "log.LogBase.write",
             "log.Compaction.run",

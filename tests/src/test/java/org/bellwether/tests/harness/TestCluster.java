@@ -371,13 +371,15 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public void awaitReady(int node) {
-        Await.until("n" + node + " to be ready", () -> {
-            try {
-                return call(node, "GET", "/readyz", new byte[0]).statusCode() == 200;
-            } catch (IOException notYet) {
-                return false;
-            }
-        });
+        Await.until("n" + node + " to be ready", () -> isReady(node));
+    }
+
+    public boolean isReady(int node) {
+        try {
+            return call(node, "GET", "/readyz", new byte[0]).statusCode() == 200;
+        } catch (IOException notYet) {
+            return false;
+        }
     }
 
     /// Returns the exit code of a node that ends by itself.
