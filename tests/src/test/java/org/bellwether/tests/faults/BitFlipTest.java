@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.testing.Await;
@@ -77,11 +78,13 @@ class BitFlipTest {
                     cluster.awaitReady(voter);
                     cluster.kill(voter);
                     var after = Files.readAllBytes(ballot);
-                    assertTrue(Vote.of(after, 0).remembers(vote),
-                            () -> "seed " + SEED + ", bit flipped at " + at + ": " + vote
-                                    + " became "
-                                    + Vote.of(after, 0));
-                    assertArrayEquals(copy(after, 0), copy(after, 1), "both copies are repaired");
+                    // The kill may come between the two copies of a later write, so they may differ.
+                    for (int each = 0; each < COPIES; each++) {
+                        var what = "seed " + SEED + ", bit flipped at " + at + ", copy " + each;
+                        assertTrue(hasValidChecksum(after, each), what);
+                        var now = Vote.of(after, each);
+                        assertTrue(now.remembers(vote), what + ": " + vote + " became " + now);
+                    }
                     cluster.start(voter);
                 }
             }
@@ -217,9 +220,12 @@ class BitFlipTest {
         return at;
     }
 
-    private static byte[] copy(byte[] file, int number) {
-        return java.util.Arrays.copyOfRange(file, number * COPY_DISTANCE,
-                number * COPY_DISTANCE + COPY_BYTES);
+    private static boolean hasValidChecksum(byte[] ballot, int copy) {
+        int start = copy * COPY_DISTANCE;
+        int checked = COPY_BYTES - Integer.BYTES;
+        var crc = new CRC32C();
+        crc.update(ballot, start, checked);
+        return (int) crc.getValue() == ByteBuffer.wrap(ballot).getInt(start + checked);
     }
 
     /// The node exits with 2, names file and reason, and changes no file.
