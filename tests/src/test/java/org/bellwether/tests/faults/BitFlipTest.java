@@ -183,6 +183,7 @@ class BitFlipTest {
             }
             traffic.awaitAcknowledged(SOME, cluster.nodes());
             traffic.expectOneStory();
+            cluster.expectEqualTables();
         }
     }
 
