@@ -546,10 +546,12 @@ public final class Server implements AutoCloseable {
 
     /// Transfers leadership, so that Sentinel names another node, and makes `/readyz` report that
     /// this one is stopping, although it still serves. Called off the loop, before [#close].
-    public synchronized void reportStopping() {
+    ///
+    /// @param drain the time until [#close]
+    public synchronized void reportStopping(Duration drain) {
         if (closed) return;
         handOver();
-        loop.execute(() -> frontEnds.forEach(FrontEnd::onStopping));
+        loop.execute(() -> frontEnds.forEach(each -> each.onStopping(drain)));
     }
 
     /// Transfers leadership, accepts no more requests, answers the pending ones, and stops. Called

@@ -215,7 +215,7 @@ public final class ServeCommand implements Runnable {
         var signals = StopSignals.install();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             log.info("stopping");
-            server.reportStopping();
+            server.reportStopping(options.drain);
             signals.awaitSecond(options.drain);
             server.close();
             owner.close();

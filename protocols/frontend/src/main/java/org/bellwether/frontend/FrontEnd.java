@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.bellwether.api.Address;
@@ -44,8 +45,8 @@ public interface FrontEnd {
         return List.of();
     }
 
-    /// The node will stop soon, and still serves.
-    default void onStopping() {}
+    /// The node will stop after this time, and still serves.
+    default void onStopping(Duration drain) {}
 
     /// The node will leave its cluster, and serves until its port [owes no replies][ClientPort#owesReplies].
     default void onLeaving() {}

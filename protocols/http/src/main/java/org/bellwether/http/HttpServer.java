@@ -410,7 +410,7 @@ public final class HttpServer implements FrontEnd {
     /// Makes `/readyz` report that the node is stopping, so that load balancers send clients
     /// elsewhere.
     @Override
-    public void onStopping() {
+    public void onStopping(Duration drain) {
         clusterRoutes.reportStopping();
     }
 

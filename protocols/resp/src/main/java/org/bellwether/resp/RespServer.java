@@ -8,6 +8,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
@@ -36,8 +37,9 @@ import org.slf4j.LoggerFactory;
 /// sockets, parsing and the replies to `GET` may be on others.
 public final class RespServer implements FrontEnd {
 
-    /// A proxy may cut its sessions 2 s after `/readyz` fails, with the jobs that are on their way.
-    private static final long WORKERS_DRAIN_MILLIS = 1_750;
+    /// A proxy may cut its sessions so long after `/readyz` fails, with the jobs that are on their way.
+    private static final Duration PROXY_DELAY = Duration.ofSeconds(2);
+    private static final Duration WORKERS_DRAIN = PROXY_DELAY.minusMillis(250);
 
     private static final byte[] PLAIN_REFUSED = "-ERR this port takes TLS only\r\n"
             .getBytes(StandardCharsets.US_ASCII);
@@ -158,10 +160,14 @@ public final class RespServer implements FrontEnd {
         port.dismissal().onNodeGoing();
     }
 
+    /// The port closes before the workers' connections, or a proxy would send the workers straight back.
+    /// It stays open for a longer drain, whose load balancer needs more time to move away.
     @Override
-    public void onStopping() {
-        var _ = loop.schedule(port.dismissal()::dismissWorkers, WORKERS_DRAIN_MILLIS,
-                TimeUnit.MILLISECONDS);
+    public void onStopping(Duration drain) {
+        var _ = loop.schedule(() -> {
+            if (drain.compareTo(PROXY_DELAY) <= 0) state.clientPort().stopListening();
+            port.dismissal().dismissWorkers();
+        }, WORKERS_DRAIN.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
