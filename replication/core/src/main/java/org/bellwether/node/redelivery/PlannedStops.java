@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// Keeps the quorum until all nodes have confirmed their pops, if planned stops are about to end
 /// it. Otherwise these jobs would return at the next start. Used on the loop only.
 ///
-/// A node asks all running nodes for their consent before it closes its ports. Each consents at
+/// A node asks all running nodes for their consent before it closes its connections. Each consents at
 /// once if the voters that have not asked are a quorum. If not, it first dismisses its workers and
 /// confirms their pops. So the order and the timing of the stops do not matter. A node that
 /// crashes after it has asked has still failed.

@@ -422,7 +422,7 @@ public final class Redelivery implements PopTracker {
         });
     }
 
-    /// Runs `done` when this node may close its ports ([PlannedStops]), or after the timeout.
+    /// Runs `done` when this node may close its connections ([PlannedStops]), or after the timeout.
     public void prepareToStop(Duration timeout, Runnable done) {
         if (queues.isOff() && kept.pops() == 0) {
             done.run();
