@@ -26,8 +26,8 @@ import org.bellwether.api.Watch;
 /// up to its newest one, so that a log has the same effect everywhere. A new version comes into
 /// effect through a log entry, when all nodes support it. A new cluster starts with the newest.
 ///
-/// All versions up to 8 are released, and never change. A new format of the log or of a row
-/// belongs to version 9, which may change until it is released.
+/// All versions up to 9 are released, and never change. A new format of the log or of a row
+/// belongs to version 10, which may change until it is released.
 public final class RulesVersion {
     /// The typed commands on strings, and the changes of the membership.
     public static final int V1 = 1;
@@ -50,7 +50,8 @@ public final class RulesVersion {
     /// Redelivery knows libraries, and a push can cancel a kept element. Release 0.5.0 has this
     /// version.
     public static final int V8 = 8;
-    /// Nodes tell each other whether their data is intact. Redelivery can undo RQ's move.
+    /// Nodes tell each other whether their data is intact. Redelivery can undo RQ's move. Release
+    /// 0.6.0 has this version.
     public static final int V9 = 9;
     /// The newest version that this program applies.
     public static final int NEWEST = V9;
