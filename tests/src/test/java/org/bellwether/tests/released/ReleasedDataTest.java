@@ -62,7 +62,8 @@ class ReleasedDataTest {
     @ParameterizedTest
     @CsvSource({"FIRST, ROCKSDB", "V0_1_0, ROCKSDB", "V0_1_0, MEMORY", "V0_2_0, ROCKSDB",
             "V0_2_0, MEMORY", "V0_3_0, ROCKSDB", "V0_3_0, MEMORY", "V0_4_0, ROCKSDB",
-            "V0_4_0, MEMORY", "V0_5_0, ROCKSDB", "V0_5_0, MEMORY"})
+            "V0_4_0, MEMORY", "V0_5_0, ROCKSDB", "V0_5_0, MEMORY", "V0_6_0, ROCKSDB",
+            "V0_6_0, MEMORY"})
     void dataDirectoryIsUpgraded(OldRelease release, StorageKind storage) throws Exception {
         unzip(DATA.resolve(release.commit, storage.name().toLowerCase(Locale.ROOT) + ".zip"));
         hasKeptPop = release.isAtLeast(OldRelease.V0_3_0);

@@ -137,7 +137,7 @@ class RollingUpgradeTest {
     /// the way back.
     @ParameterizedTest
     @CsvSource({"V0_2_0, rocksdb", "V0_2_0, memory", "V0_3_0, rocksdb", "V0_3_0, memory",
-            "V0_4_0, rocksdb", "V0_5_0, rocksdb"})
+            "V0_4_0, rocksdb", "V0_5_0, rocksdb", "V0_6_0, rocksdb"})
     void leasesHistoryAndIdempotencyKeysWorkInAMixedCluster(OldRelease release, String storage) {
         create(release, "--storage", storage);
         var application = new CoordinatingApplication(node -> address(node, 0));
