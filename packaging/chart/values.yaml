@@ -39,7 +39,7 @@ users:
 # Creates the cluster with the settings that Redis applications expect (`--drop-in`). It changes no existing or restored cluster.
 dropIn: false
 
-# The names and values of `bell config`, such as {redeliver-auto: "yes"}.
+# The names and values of `bell config`, such as {maxmemory: 2gb}.
 settings: {}
 
 # The location (`to`) and the options of `bell backups schedule`, such as {to: "s3://my-bucket/shop", every: 6h}.

@@ -40,11 +40,6 @@ function env($name, $default = null)
     return getenv($name) ?: $default;
 }
 
-function base_path($file)
-{
-    return getcwd() . "/$file";
-}
-
 [, $role, $target] = $argv;
 $redis = is_numeric($target)
     ? ['client' => 'phpredis', 'default' => ['host' => '127.0.0.1', 'port' => (int) $target]]

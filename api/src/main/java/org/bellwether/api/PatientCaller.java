@@ -39,6 +39,17 @@ public interface PatientCaller extends Consumer<Outcome> {
         return false;
     }
 
+    /// Returns the time since the node noticed that the client's input has ended; -1 until then.
+    default long inputEndedNanos() {
+        return -1;
+    }
+
+    /// Whether the client has stopped waiting. One that ends its input right after its requests,
+    /// as `nc -N` does, has not.
+    default boolean hasGivenUp() {
+        return false;
+    }
+
     /// Returns the patience of any caller; 0 unless it is a [PatientCaller].
     static long patienceOf(Consumer<? super Outcome> caller) {
         return caller instanceof PatientCaller patient ? patient.patienceNanos() : 0;

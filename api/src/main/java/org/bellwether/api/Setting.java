@@ -58,8 +58,8 @@ public enum Setting {
     /// hold no jobs: `yes` or `no`.
     REDELIVER_ALL(7, Effect.AT_COMMIT, "no", Setting::yesOrNo),
     /// Whether the jobs of known libraries, and blocking pops from lists, are redelivered if a node
-    /// fails: `yes` or `no`.
-    REDELIVER_AUTO(8, Effect.AT_COMMIT, "no", Setting::yesOrNo),
+    /// fails: `yes` or `no`. Before cluster version 10, the default is `no`.
+    REDELIVER_AUTO(8, Effect.AT_COMMIT, "yes", Setting::yesOrNo),
     /// Key prefixes that never get redelivery, separated by spaces. They override the other
     /// settings for redelivery.
     REDELIVER_EXCLUDE(7, Effect.AT_COMMIT, "", PrefixList::normalize),

@@ -78,7 +78,12 @@ public record Settings(SortedMap<String, String> values) {
     public Settings with(SettingsEdit edit) {
         var next = new TreeMap<>(values);
         edit.values().forEach((setting, value) -> next.compute(setting.word(),
-                (_, _) -> value.equals(setting.defaultValue()) ? null : value));
+                (_, _) -> isImplied(setting, value) ? null : value));
         return new Settings(next);
+    }
+
+    /// The default of `redeliver-auto` depends on the cluster's version, so each choice is stored.
+    private static boolean isImplied(Setting setting, String value) {
+        return value.equals(setting.defaultValue()) && setting != Setting.REDELIVER_AUTO;
     }
 }

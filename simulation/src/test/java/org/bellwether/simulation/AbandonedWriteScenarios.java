@@ -60,9 +60,14 @@ final class AbandonedWriteScenarios {
     private static void abandonInFailover(ScriptedCluster cluster) {
         int replica = replicaOf(cluster);
         cluster.isolate(cluster.awaitLeader());
-        var abandoned = abandon(cluster, replica, "GET config", "SET state old");
+        var waiting = cluster.connect(replica);
+        waiting.sendAll("GET config");
+        cluster.pass(MOMENT);
+        var halfClosed = send(waiting, "GET session;SET state older");
+        waiting.halfClose();
+        var _ = abandon(cluster, replica, "GET config", "SET state old");
         requireLastWord(cluster, replica, cluster.connect(replica).send("SET state new"));
-        cluster.require(!cluster.await(abandoned).isError(), "a write was dropped in a failover");
+        cluster.require(!cluster.await(halfClosed).isError(), "a write was dropped in a failover");
     }
 
     /// Each abandoned write waits for the one before, but their timeouts must not add up.

@@ -16,6 +16,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.PopTracker.TrackedPop;
+import org.bellwether.jobs.ReplySocket;
 import org.bellwether.node.Node;
 import org.bellwether.node.redelivery.Recipient;
 import org.bellwether.redis.RedisCommands;
@@ -71,7 +72,8 @@ class BatchingTest {
             pushJobs(cluster, leader);
             var confirmed = new CompletableFuture<Long>();
             cluster.node(leader).onLoop(node -> new BusyWorker(cluster.world,
-                    cluster.node(leader), node.redelivery().newRecipient(), confirmed)
+                    cluster.node(leader), node.redelivery().newRecipient(ReplySocket.NONE),
+                    confirmed)
                     .pop(node, JOBS));
             long entries = entriesUntil(cluster, leader, confirmed);
             cluster.expect("most pops are confirmed", confirmed.join() > JOBS / 2);
@@ -91,7 +93,7 @@ class BatchingTest {
             var delivery = Objects.requireNonNull(recipient.begin(PopTracker.Risk.NONE));
             var call = delivery.keeping(RedisCommands.call("BRPOP", "jobs", "0"));
             node.store().await(new WaitingCall(0, call), Consistency.LINEARIZABLE, outcome -> {
-                if (delivery.answered(outcome, TrackedPop::bytesOfPop)) delivery.sent();
+                if (delivery.answered(outcome, TrackedPop::bytesOfPop)) delivery.sent(0);
                 world.after(3 * MILLI, () -> host.onLoop(_ -> pop(node, jobs - 1)));
             });
         }

@@ -21,6 +21,7 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.ReplySocket;
 import org.bellwether.raft.Message;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.transport.PeerMessage;
@@ -50,7 +51,8 @@ class IdleNodeTest {
             var outcome = new CompletableFuture<Outcome>();
             cluster.node(leader).onLoop(node -> {
                 var delivery = Objects.requireNonNull(
-                        node.redelivery().newRecipient().begin(PopTracker.Risk.NONE));
+                        node.redelivery().newRecipient(ReplySocket.NONE)
+                                .begin(PopTracker.Risk.NONE));
                 var call = delivery.keeping(RedisCommands.call("BRPOP", "jobs", "3"));
                 node.store().await(new WaitingCall(0, call), Consistency.LINEARIZABLE,
                         outcome::complete);

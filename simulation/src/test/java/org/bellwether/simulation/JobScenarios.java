@@ -31,6 +31,14 @@ final class JobScenarios {
     static final Scenario NODE_IS_LOST = Scenario
             .of("loss of a worker's node", JobScenarios::loseNode).withNodes(4)
             .withClients(ClientKind.JOBS).with(Option.DEAD_VOTER_REPLACEMENT);
+    /// The machines of workers lose power while they wait for a job.
+    static final Scenario WORKERS_VANISH = Scenario
+            .of("power loss of workers", JobScenarios::cutWorkers).withClients(ClientKind.JOBS);
+
+    /// All disks fill at the same moment, and get space again.
+    static final Scenario DISKS_FILL = Scenario
+            .of("full disks under workers", JobScenarios::fillDisks).withClients(ClientKind.JOBS);
+
     /// Like [#OWN_NODE_CRASHES], for jobs from a sorted set or a script.
     static final List<Scenario> OTHER_TAKES = List.of(crashAfter("BZPOPMIN"),
             crashAfter("ZRANGEBYSCORE"), crashAfter("LRANGE"));
@@ -63,6 +71,26 @@ final class JobScenarios {
         cluster.await(FaultCounts.Kind.JOBS_STARTED);
         jobs(cluster).disturb();
         cluster.await(FaultCounts.Kind.PLANNED_RESTARTS);
+    }
+
+    private static void cutWorkers(ScriptedCluster cluster) {
+        cluster.await(FaultCounts.Kind.JOBS_STARTED);
+        for (int i = 0; i < 20; i++) {
+            jobs(cluster).cutNextWorker();
+            cluster.pass(50 * World.MILLI);
+        }
+        cluster.expect("a worker has vanished",
+                cluster.world.counts().get(FaultCounts.Kind.VANISHED_WORKERS) > 0);
+    }
+
+    private static void fillDisks(ScriptedCluster cluster) {
+        for (int i = 0; i < 3; i++) {
+            cluster.await(FaultCounts.Kind.JOBS_STARTED);
+            cluster.pass(World.SECOND);
+            cluster.nodes.forEach(node -> node.disks().fill(false, false));
+            cluster.pass(2 * World.SECOND);
+            cluster.nodes.forEach(node -> node.disks().makeRoom());
+        }
     }
 
     private static void leave(ScriptedCluster cluster, UnaryOperator<Integer> nodeOfLeader) {

@@ -16,6 +16,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Versioned;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.PopTracker.TrackedPop;
+import org.bellwether.jobs.ReplySocket;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.simulation.cluster.SimulatedNode;
 import org.bellwether.storage.ForwardingStorage;
@@ -67,7 +68,7 @@ class OrphanSweepTest {
     private void popWithoutConfirming(ScriptedCluster cluster, SimulatedNode host) {
         int wanted = pops.size() + BATCH_POPS;
         host.onLoop(node -> {
-            var recipient = node.redelivery().newRecipient();
+            var recipient = node.redelivery().newRecipient(ReplySocket.NONE);
             for (int i = 0; i < BATCH_POPS; i++) {
                 var pop = Objects.requireNonNull(recipient.begin(PopTracker.Risk.NONE));
                 var call = new Command.DefinedCall(pop.keeping(RedisCommands.call("RPOP", "jobs")));

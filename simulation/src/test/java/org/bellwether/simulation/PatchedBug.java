@@ -25,6 +25,19 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
                             "WriteExecutor.java"),
                     " || !raft.hearsMajority()", ""),
             new PatchedBug(
+                    bug("unacknowledged reply is confirmed", JobScenarios.WORKERS_VANISH,
+                            "all jobs have started"),
+                    node("redelivery/ReplyWatch"), "endBytes <= acknowledgedBytes",
+                    "endBytes < Long.MAX_VALUE"),
+            new PatchedBug(
+                    bug("refusal returns no job", JobScenarios.DISKS_FILL, "all jobs have started"),
+                    node("writes/JobReserve"), "if (write.hasTaken()) return;",
+                    "if (isShort || !isShort) return;"),
+            new PatchedBug(
+                    bug("late forward runs", HungNodeScenarios.DELAYED_FORWARD, "has replaced"),
+                    node("writes/LateForwards"), "new TreeSet<>(answer.indexes())::contains",
+                    "_ -> true"),
+            new PatchedBug(
                     bug("request starts behind a sequence",
                             ForwardingScenarios.INTERRUPTED_SEQUENCES, PlantedBug.OUT_OF_ORDER),
                     ORDER, "return joins(group,", "return awaitsSequence() || joins(group,"),
@@ -48,6 +61,10 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
 
     private static PlantedBug bug(String name, Scenario scenario, String verdict) {
         return new PlantedBug(name, scenario, verdict, Wiring.REAL);
+    }
+
+    private static Path node(String name) {
+        return Path.of("../replication/core/src/main/java/org/bellwether/node", name + ".java");
     }
 
     private static Path connection(String name) {

@@ -41,6 +41,12 @@ class PlantedBugsTest {
         JobScenarios.OTHER_TAKES.forEach(ScenarioRuns::assertRealCodePasses);
     }
 
+    @Test
+    void jobsSurviveDeadWorkersAndFullDisks() {
+        ScenarioRuns.assertRealCodePasses(JobScenarios.WORKERS_VANISH);
+        ScenarioRuns.assertRealCodePasses(JobScenarios.DISKS_FILL);
+    }
+
     @ParameterizedTest
     @FieldSource("org.bellwether.simulation.JobScenarios#DEPARTURES")
     void departureAfterASilentFailureLosesNoJob(Scenario scenario) {

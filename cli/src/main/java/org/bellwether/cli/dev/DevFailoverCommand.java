@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 @Command(name = "failover", description = {
         "Demonstrates a failover: kills the leader under a job queue.",
-        "Needs a running `bell dev`. Producers and workers use LPUSH and BRPOP on every node, with redelivery enabled for their queue.",
+        "Needs a running `bell dev`. Producers and workers use LPUSH and BRPOP on every node. No setting is changed.",
         "Exits with 1 if a job is lost. Other keys are not changed."})
 final class DevFailoverCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -20,10 +20,9 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 
-/// A temporary job queue with redelivery, and its producers and workers. Each client stays with
+/// A temporary job queue, and its producers and workers. Each client stays with
 /// its node, and connects again when that has restarted.
 final class TrialQueue implements AutoCloseable {
-    private static final String SETTING = "redeliver-prefixes";
     private static final int PAIRS_PER_NODE = 3;
     private static final Duration JOB_INTERVAL = Duration.ofMillis(10);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -49,23 +48,13 @@ final class TrialQueue implements AutoCloseable {
 
     synchronized void start() {
         if (!isOpen) return;
-        onAnyNode("turn redelivery on", node -> setRedelivery(node, true));
+        onAnyNode("reach the cluster", this::awaitCaughtUp);
         for (var node : nodes) {
             for (int i = 0; i < PAIRS_PER_NODE; i++) {
                 producers.add(startClient(node, () -> isProducing, this::produce));
                 workers.add(startClient(node, () -> isOpen, this::work));
             }
         }
-    }
-
-    /// Leaves the other prefixes as they are.
-    private void setRedelivery(RespSocket node, boolean isOn) throws IOException {
-        awaitCaughtUp(node);
-        var current = new String(
-                RespSocket.bytes(RespSocket.list(node.call("CONFIG", "GET", SETTING), 2).get(1)),
-                UTF_8);
-        var wanted = current.replace(key, "") + (isOn ? " " + key : "");
-        if (!wanted.equals(current)) node.call("CONFIG", "SET", SETTING, Bytes.utf8(wanted));
     }
 
     /// A node opens its port before it has caught up.
@@ -130,17 +119,14 @@ final class TrialQueue implements AutoCloseable {
         join(producers);
     }
 
-    /// Stops the clients, deletes the queue, and restores the setting. Any thread may call this.
+    /// Stops the clients, and deletes the queue. Any thread may call this.
     @Override
     public synchronized void close() {
         if (!isOpen) return;
         isOpen = false;
         stopProducers();
         join(workers);
-        onAnyNode("delete " + key + " and remove it from " + SETTING, node -> {
-            node.call("DEL", key);
-            setRedelivery(node, false);
-        });
+        onAnyNode("delete " + key, node -> node.call("DEL", key));
     }
 
     private void onAnyNode(String what, ClientStep step) {

@@ -10,12 +10,11 @@ import picocli.CommandLine.Option;
 public final class DropInOption {
     /// The settings with which a cluster behaves as applications expect of Redis.
     public static final Settings SETTINGS = Settings.DEFAULT.with(new SettingsEdit(Map.of(
-            Setting.REDELIVER_AUTO, "yes",
             Setting.ALLOW_FLUSHDB, "yes",
             Setting.ALLOW_APP_CONFIG, "yes")));
 
     @Option(names = "--drop-in",
-            description = "Create the cluster for Redis applications, with the settings redeliver-auto, allow-flushdb and allow-app-config turned on. It has no effect on an existing or restored cluster; use `bell config` there.")
+            description = "Create the cluster for Redis applications, with the settings allow-flushdb and allow-app-config turned on. It has no effect on an existing or restored cluster; use `bell config` there.")
     private boolean isGiven;
 
     public boolean isGiven() {

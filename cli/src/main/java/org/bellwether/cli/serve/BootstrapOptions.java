@@ -126,10 +126,6 @@ final class BootstrapOptions {
         declaration().settings().forEach((setting, value) -> {
             if (value.equals(setting.defaultValue())) values.remove(setting.word());
         });
-        // A file for release 0.4.0 turns redelivery off, or limits it to prefixes, in this way.
-        if ("no".equals(declaration().settings().get(Setting.REDELIVER_ALL))
-                && !declaration().settings().containsKey(Setting.REDELIVER_AUTO))
-            values.remove(Setting.REDELIVER_AUTO.word());
         return new Settings(values);
     }
 

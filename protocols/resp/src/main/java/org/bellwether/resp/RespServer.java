@@ -28,6 +28,7 @@ import org.bellwether.resp.config.RespBounds;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.resp.config.RespConfig.Waiver;
 import org.bellwether.resp.connection.RespPort;
+import org.bellwether.resp.connection.TcpReplySocket;
 import org.bellwether.resp.protocol.AheadParser;
 import org.bellwether.resp.session.RespPortState;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +111,7 @@ public final class RespServer implements FrontEnd {
                         if (closeIfOutOfReach(channel)) return;
                         // Idle connections stay open, as in Redis; this finds those whose client is gone.
                         KeepAlive.start(channel);
+                        TcpReplySocket.addTo(channel);
                         if (tls != null) TlsDetector.addTo(channel, tls, refusal);
                         sockets.loops().addConnection(channel,
                                 () -> new AheadParser(port.requestLimits()),

@@ -21,6 +21,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Read;
 import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.ReplySocket;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
@@ -240,7 +241,8 @@ class SeveralNodesTest {
         pushJob();
         beginToEndQuorum();
         replica.loop.execute(
-                () -> replica.node.redelivery().newRecipient().begin(PopTracker.Risk.NONE));
+                () -> replica.node.redelivery().newRecipient(ReplySocket.NONE)
+                        .begin(PopTracker.Risk.NONE));
         prepareToStop(replica, Duration.ofDays(1));
     }
 

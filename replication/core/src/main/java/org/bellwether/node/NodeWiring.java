@@ -167,7 +167,7 @@ final class NodeWiring {
                 replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), cycles,
                 replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction(),
-                queues, cycles::waits));
+                queues, cycles::waits, cycles::workerRefused));
         this.largeValues = new LargeValueWrites(limits, loop, platform.random(), local,
                 cycles::store,
                 writes);
@@ -283,6 +283,10 @@ final class NodeWiring {
         /// Downtime must not count against a TTL that such an entry sets.
         boolean hasEntryUnderWay() {
             return writes.hasEntryUnderWay();
+        }
+
+        void workerRefused() {
+            redelivery.announceRefusal();
         }
 
         void popExceededLimit() {

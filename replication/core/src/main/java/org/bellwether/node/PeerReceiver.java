@@ -77,6 +77,9 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.LateJobs jobs -> redelivery.lateReturns().received(jobs);
                 case PeerMessage.Stopping _ -> redelivery.failures().stops(from);
                 case PeerMessage.RequestDropped _ -> redelivery.failures().noteFailure();
+                case PeerMessage.WorkerRefused _ -> redelivery.onWorkerRefused();
+                case PeerMessage.LateForward late -> writes.received(from, late);
+                case PeerMessage.WantedWrites wanted -> writes.received(from, wanted);
                 case PeerMessage.Strained _ -> driver.strain().warnedBy(driver.raft(), from);
                 case PeerMessage.Heaps known -> heaps.received(driver.raft(), from, known);
                 case PeerMessage.Withdrawal withdrawal -> writes.received(from, withdrawal);

@@ -82,6 +82,9 @@ public final class PeerCodec {
     static final int CLOCK_REQUEST = 73;
     static final int CLOCK_REPLY = 74;
     static final int LATE_JOBS = 75;
+    static final int LATE_FORWARD = 76;
+    static final int WANTED_WRITES = 77;
+    static final int WORKER_REFUSED = 78;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -134,6 +137,13 @@ public final class PeerCodec {
             case PeerMessage.Forward forward -> encodeForward(forward);
             case PeerMessage.Withdrawal(long id, var indexes) -> {
                 var out = begin(64).u8(WITHDRAWAL).i64(id).i32(indexes.size());
+                indexes.forEach(out::i32);
+                yield finish(out, List.of());
+            }
+            case PeerMessage.LateForward(long id, long askedNanos) ->
+                finish(begin(32).u8(LATE_FORWARD).i64(id).i64(askedNanos), List.of());
+            case PeerMessage.WantedWrites(long id, long askedNanos, var indexes) -> {
+                var out = begin(64).u8(WANTED_WRITES).i64(id).i64(askedNanos).i32(indexes.size());
                 indexes.forEach(out::i32);
                 yield finish(out, List.of());
             }
@@ -236,6 +246,7 @@ public final class PeerCodec {
             case PeerMessage.PlannedStop(boolean isConsent) ->
                 finish(begin(32).u8(PLANNED_STOP).bool(isConsent), List.of());
             case PeerMessage.Stopping _ -> finish(begin(32).u8(STOPPING), List.of());
+            case PeerMessage.WorkerRefused _ -> finish(begin(32).u8(WORKER_REFUSED), List.of());
             case PeerMessage.RequestDropped _ -> finish(begin(32).u8(REQUEST_DROPPED), List.of());
             case PeerMessage.Strained _ -> finish(begin(32).u8(STRAINED), List.of());
             case PeerMessage.LeaderBusy(int millis) ->
@@ -260,6 +271,7 @@ public final class PeerCodec {
         if (!forward.callers().isEmpty()) out.i32(forward.callers().size());
         for (var caller : forward.callers())
             out.bool(caller.isPatient()).i64(caller.pipelineId());
+        if (forward.seenMillis() != PeerMessage.Forward.UNSEEN) out.i64(forward.seenMillis());
         return finish(out, forward.commands());
     }
 
@@ -384,7 +396,11 @@ public final class PeerCodec {
                     in.isAtEnd()
                             ? List.of()
                             : in.list(CALLER_BYTES, "callers",
-                                    () -> new PeerMessage.Forward.Caller(in.bool(), in.i64())));
+                                    () -> new PeerMessage.Forward.Caller(in.bool(), in.i64())),
+                    in.isAtEnd() ? PeerMessage.Forward.UNSEEN : in.i64());
+            case LATE_FORWARD -> new PeerMessage.LateForward(in.i64(), in.i64());
+            case WANTED_WRITES -> new PeerMessage.WantedWrites(in.i64(), in.i64(),
+                    in.list(Integer.BYTES, "indexes", in::i32));
             case LATE_JOBS ->
                 new PeerMessage.LateJobs(in.list(Long.BYTES, "hashes", in::i64), in.bool());
             case JOBS_RECORDED ->
@@ -433,6 +449,7 @@ public final class PeerCodec {
             case LINK_RENEWED -> new PeerMessage.LinkRenewed();
             case PLANNED_STOP -> new PeerMessage.PlannedStop(in.bool());
             case STOPPING -> new PeerMessage.Stopping();
+            case WORKER_REFUSED -> new PeerMessage.WorkerRefused();
             case REQUEST_DROPPED -> new PeerMessage.RequestDropped();
             case STRAINED -> new PeerMessage.Strained();
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));

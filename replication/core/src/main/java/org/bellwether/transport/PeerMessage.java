@@ -53,10 +53,13 @@ public sealed interface PeerMessage {
     /// @param commands      encoded separately, as in the log
     /// @param oldestUnanswered the sender has all outcomes of the forwards before this ID; or
     ///                      [#NO_RECEIPTS], which it is before version 6 of the rules
+    /// @param seenMillis    the cluster's elapsed time at which the sender last saw all clients of
+    ///                      these writes; or [#UNSEEN], which it is before version 10
     record Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
             List<byte[]> commands, long oldestUnanswered,
-            List<Caller> callers) implements PeerMessage {
+            List<Caller> callers, long seenMillis) implements PeerMessage {
         public static final long NO_RECEIPTS = 0;
+        public static final long UNSEEN = Long.MAX_VALUE;
 
         /// From version 8 of the rules, a forward that wants receipts has one for each command.
         /// See [org.bellwether.api.PatientCaller].
@@ -66,6 +69,13 @@ public sealed interface PeerMessage {
             if (!callers.isEmpty()
                     && (callers.size() != commands.size() || oldestUnanswered == NO_RECEIPTS))
                 throw new IllegalArgumentException("the callers do not match the forward");
+            if (callers.isEmpty() && seenMillis != UNSEEN)
+                throw new IllegalArgumentException("a forward without callers has seen them");
+        }
+
+        public Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
+                List<byte[]> commands, long oldestUnanswered, List<Caller> callers) {
+            this(id, addressee, timeoutMillis, ack, commands, oldestUnanswered, callers, UNSEEN);
         }
 
         public Forward(long id, Addressee addressee, int timeoutMillis, Ack ack,
@@ -84,6 +94,7 @@ public sealed interface PeerMessage {
 
         @Override
         public int firstVersion() {
+            if (seenMillis != UNSEEN) return RulesVersion.V10;
             if (!callers.isEmpty()) return RulesVersion.V8;
             return wantsReceipts() ? RulesVersion.V6 : RulesVersion.V1;
         }
@@ -107,6 +118,24 @@ public sealed interface PeerMessage {
         @Override
         public int firstVersion() {
             return RulesVersion.V8;
+        }
+    }
+
+    /// Asks which writes of a [Forward] are still wanted, because it has arrived late.
+    ///
+    /// @param askedNanos by the leader's clock
+    record LateForward(long id, long askedNanos) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V10;
+        }
+    }
+
+    /// Answers a [LateForward] with the writes whose clients are still there.
+    record WantedWrites(long id, long askedNanos, List<Integer> indexes) implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V10;
         }
     }
 
@@ -472,6 +501,14 @@ public sealed interface PeerMessage {
         @Override
         public int firstVersion() {
             return RulesVersion.V6;
+        }
+    }
+
+    /// The leader has had no space for a write with which a worker may secure its job.
+    record WorkerRefused() implements PeerMessage {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V10;
         }
     }
 

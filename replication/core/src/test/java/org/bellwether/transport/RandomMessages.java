@@ -78,6 +78,9 @@ final class RandomMessages {
                 new Addressee.AnyLeader(1 + random.nextInt(3)),
                 random.nextInt(60_000), oneOf(List.of(Ack.values())), list(this::payload),
                 random.nextInt(2) * natural()));
+        all.add(new PeerMessage.Forward(random.nextLong(), Addressee.leaderOf(1), 1, Ack.QUORUM,
+                List.of(payload()), 1, List.of(new PeerMessage.Forward.Caller(true, natural())),
+                random.nextBoolean() ? PeerMessage.Forward.UNSEEN : random.nextInt()));
         all.add(new PeerMessage.FenceRequest(natural(), natural(), natural()));
         all.add(new PeerMessage.FenceReply(natural(), position()));
         all.add(new PeerMessage.ForwardReply(random.nextLong(), answers()));
@@ -131,6 +134,9 @@ final class RandomMessages {
         all.add(new PeerMessage.LinkRenewed());
         all.add(new PeerMessage.PlannedStop(random.nextBoolean()));
         all.add(new PeerMessage.RequestDropped());
+        all.add(new PeerMessage.WorkerRefused());
+        all.add(new PeerMessage.LateForward(random.nextLong(), random.nextLong()));
+        all.add(new PeerMessage.WantedWrites(random.nextLong(), random.nextLong(), List.of(0, 2)));
         all.add(new PeerMessage.Strained());
         all.add(new PeerMessage.LeaseTimes(7, List.of(new PeerMessage.LeaseTime(-3, 2, 9_000))));
         all.add(new PeerMessage.Notice(new byte[]{(byte) random.nextInt()}));

@@ -124,7 +124,7 @@ final class DeclarationWriter {
         Supplier<DeclaredSettings> known = () -> DeclaredSettings.of(file,
                 store.cluster().rules().version());
         // A node that lags may have missed the upgrade.
-        if (!get(known).waiting().isEmpty()) catchUp();
+        if (get(known).awaitsUpgrade()) catchUp();
         return get(known);
     }
 

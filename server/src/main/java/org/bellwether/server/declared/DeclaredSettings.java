@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.frontend.security.PasswordHash;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which settings a cluster file changes.
@@ -21,17 +22,34 @@ import org.jspecify.annotations.Nullable;
 /// to a key that the file excludes, or makes a further key evictable.
 ///
 /// @param waiting the settings of the file that the cluster's version cannot store yet
-record DeclaredSettings(Declaration file, List<Setting> waiting) {
+record DeclaredSettings(Declaration file, int rulesVersion, List<Setting> waiting) {
     static DeclaredSettings of(Declaration file, int rulesVersion) {
-        return new DeclaredSettings(file, Stream.of(Setting.values())
+        var defaults = RulesVersion.settingsIn(rulesVersion, Settings.DEFAULT);
+        return new DeclaredSettings(file, rulesVersion, Stream.of(Setting.values())
                 .filter(setting -> setting.firstVersion() > rulesVersion
-                        && !file.valueOf(setting).equals(setting.defaultValue()))
+                        && file.settings().containsKey(setting)
+                        && !file.valueOf(setting).equals(defaults.get(setting)))
                 .toList());
     }
 
-    /// Extends the file's fingerprint, so that an upgrade which ends a wait counts as a new file.
+    /// Whether an upgrade of the cluster would change the [#fingerprint].
+    boolean awaitsUpgrade() {
+        return !waiting.isEmpty() || (turnsRedeliveryOff() && rulesVersion < RulesVersion.V10);
+    }
+
+    private boolean turnsRedeliveryOff() {
+        return file.valueOf(Setting.REDELIVER_AUTO).equals("no");
+    }
+
+    /// Extends the file's fingerprint, so that an upgrade counts as a new file if it ends a wait,
+    /// or changes a default that the file overrides.
     String fingerprint(String ofFile) {
-        return waiting.isEmpty() ? ofFile : PasswordHash.digest((ofFile + waiting).getBytes(UTF_8));
+        var affected = turnsRedeliveryOff() && rulesVersion >= RulesVersion.V10
+                ? List.of(Setting.REDELIVER_AUTO)
+                : waiting;
+        return affected.isEmpty()
+                ? ofFile
+                : PasswordHash.digest((ofFile + affected).getBytes(UTF_8));
     }
 
     /// @param managed the [items][Declaration#items] of this file and of the one before
@@ -68,6 +86,7 @@ record DeclaredSettings(Declaration file, List<Setting> waiting) {
         var differences = new EnumMap<Setting, String>(Setting.class);
         for (var setting : Setting.values()) {
             if (managed.contains(Declaration.itemOf(setting))
+                    && (setting.firstVersion() <= rulesVersion || waiting.contains(setting))
                     && !file.valueOf(setting).equals(current.get(setting)))
                 differences.put(setting, file.valueOf(setting));
         }

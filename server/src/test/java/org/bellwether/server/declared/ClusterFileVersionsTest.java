@@ -2,6 +2,7 @@ package org.bellwether.server.declared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -226,6 +227,17 @@ class ClusterFileVersionsTest {
         assertEquals("tokens:", inEffect(Setting.REDELIVER_EXCLUDE));
         first.sees(fileWith(Map.of(Setting.REDELIVER_PREFIXES, "celery rq:")));
         assertEquals("", inEffect(Setting.REDELIVER_EXCLUDE));
+    }
+
+    @Test
+    void aFileThatTurnsRedeliveryOffIsAppliedAgainWhenTheDefaultChanges() {
+        var off = fileWith(Map.of(Setting.REDELIVER_AUTO, "no"));
+        assertEquals("file", DeclaredSettings.of(off, RulesVersion.V9).fingerprint("file"));
+        var upgraded = DeclaredSettings.of(off, RulesVersion.V10);
+        assertNotEquals("file", upgraded.fingerprint("file"));
+        assertEquals(off.settings(), upgraded.changes(off.items(), Settings.DEFAULT));
+        assertEquals("file",
+                DeclaredSettings.of(fileWith(Map.of()), RulesVersion.V10).fingerprint("file"));
     }
 
     @Test

@@ -21,18 +21,19 @@ import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.simulation.cluster.PortSettings;
 import org.bellwether.simulation.cluster.SimulatedNode;
+import org.bellwether.simulation.sockets.TcpStream;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.FaultCounts;
 import org.bellwether.simulation.world.World;
 import org.jspecify.annotations.Nullable;
 
-/// A producer and workers on two lists and a sorted set with redelivery. Each job that was pushed must
+/// A producer and workers on three lists and a sorted set with redelivery. Each job that was pushed must
 /// start, and in a healthy cluster only once. A job counts when its worker starts it, not when its
 /// reply is sent.
 public final class JobClients {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final List<List<JobTake>> WORKERS = List.of(JobTake.POPS, JobTake.POPS,
-            JobTake.POPS, JobTake.BATCHES, JobTake.SCHEDULER);
+            JobTake.POPS, JobTake.LIBRARY, JobTake.LIBRARY, JobTake.BATCHES, JobTake.SCHEDULER);
     /// Workers give up on a reply after this time.
     private static final long REPLY_TIMEOUT = 2 * World.SECOND;
     /// The producer applies them in this order. Older rules refuse the second.
@@ -54,6 +55,7 @@ public final class JobClients {
     private @Nullable Predicate<SimulatedNode> scriptedFault;
     private String scriptedRequest = "";
     private int appliedSettings;
+    private boolean cutsNextWorker;
     private boolean injectsFaults;
     private boolean isStopped;
     private boolean isOver;
@@ -90,6 +92,11 @@ public final class JobClients {
         scriptedRequest = command;
     }
 
+    /// Makes the machine of the next worker that asks for a job lose power.
+    public void cutNextWorker() {
+        cutsNextWorker = true;
+    }
+
     /// Workers move to this node, and keep their connections to it.
     public void prefer(SimulatedNode node) {
         preferred = node;
@@ -105,7 +112,8 @@ public final class JobClients {
     /// Whether all jobs have started, and none can return. The workers end then.
     public boolean finish(Map<Bytes, Versioned> rows) {
         isOver = unstarted.isEmpty()
-                && Stream.of(JobTake.QUEUE, "schedule", "batch").map(Bytes::utf8)
+                && Stream.of(JobTake.QUEUE, JobTake.LIBRARY_QUEUE, "schedule", "batch")
+                        .map(Bytes::utf8)
                         .noneMatch(rows::containsKey)
                 && Catalog.read(RulesVersion.V6, rows::get).kept().pops() == 0;
         return isOver;
@@ -129,12 +137,14 @@ public final class JobClients {
                     () -> appliedSettings = Math.max(appliedSettings, applied + 1));
         if (applied == 0) return;
         var job = "job" + ++pushed + ".".repeat(chance.below(500));
-        var push = switch (applied < SETTINGS.size() ? 0 : chance.below(3)) {
-            case 0 -> RedisCommands.call("LPUSH", JobTake.QUEUE, job);
-            case 1 -> RedisCommands.call("LPUSH", "batch", job);
+        var push = switch (applied < SETTINGS.size() ? 0 : chance.below(7)) {
+            case 0, 1 -> RedisCommands.call("LPUSH", JobTake.QUEUE, job);
+            case 2, 3 -> RedisCommands.call("LPUSH", "batch", job);
+            case 4 -> RedisCommands.call("LPUSH", JobTake.LIBRARY_QUEUE, job);
             default -> RedisCommands.call("ZADD", "schedule", Integer.toString(pushed % 10), job);
         };
         write(new Command.DefinedCall(push), () -> {
+            world.note(-1, "a producer has added", job, job.length());
             if (!started.containsKey(job)) unstarted.add(job);
         });
     }
@@ -207,6 +217,13 @@ public final class JobClients {
             connection.close();
         }
 
+        private void losePower() {
+            world.note(host.index(), "has a worker that loses power", takes, 0);
+            world.counts().count(FaultCounts.Kind.VANISHED_WORKERS);
+            isGone = true;
+            connection.losePower();
+        }
+
         private boolean mayLeave() {
             return !isStopped && host != preferred;
         }
@@ -234,6 +251,12 @@ public final class JobClients {
             });
             // A worker that is killed while it waits.
             if (mayLeave() && chance.percent(5)) leave();
+            if (cutsNextWorker || (injectsFaults && chance.percent(2))) {
+                cutsNextWorker = false;
+                world.after(TcpStream.DELAY_MAX + chance.between(0, 5 * World.MILLI), () -> {
+                    if (answered < number && !connection.isClosed()) losePower();
+                });
+            }
             world.after(REPLY_TIMEOUT, () -> {
                 if (answered >= number || !mayLeave() || connection.isClosed()) return;
                 world.counts().count(FaultCounts.Kind.CLIENT_TIMEOUTS);
@@ -279,6 +302,31 @@ public final class JobClients {
                 world.counts().count(FaultCounts.Kind.JOBS_DROPPED);
                 return;
             }
+            if (take.needsRecord() && host.rulesVersion() >= RulesVersion.V10)
+                record(jobs);
+            else
+                work(jobs);
+        }
+
+        /// Only a refusal for lack of space makes the worker drop its job. Redelivery waits no
+        /// longer for that than a worker does for a reply.
+        private void record(List<String> jobs) {
+            var reply = connection.send("HSET huey.results.jobs last " + jobs.getFirst());
+            world.after(REPLY_TIMEOUT, () -> {
+                if (reply.cancel(false)) work(jobs);
+            });
+            var _ = reply.thenAccept(it -> {
+                if (it.isError("OOM")) {
+                    world.note(host.index(), "has a worker without space for", jobs, 0);
+                    world.counts().count(FaultCounts.Kind.JOBS_WITHOUT_SPACE);
+                    pop();
+                } else {
+                    work(jobs);
+                }
+            });
+        }
+
+        private void work(List<String> jobs) {
             jobs.forEach(job -> run(job, jobs.toString()));
             if (mayLeave() && chance.percent(10)) {
                 leave();

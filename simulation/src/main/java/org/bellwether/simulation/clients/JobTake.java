@@ -19,6 +19,10 @@ record JobTake(String queue, List<String> commands) {
             of(QUEUE, "LPOP # 2"), of(QUEUE, "LMPOP 2 other # LEFT"),
             of(QUEUE, "LLEN #", "BRPOP # 0.3"),
             of("schedule", "BZPOPMIN # 0.3"), of("schedule", "ZPOPMAX # 2"));
+    /// The worker of this library drops its job if it cannot store the result.
+    static final String LIBRARY_QUEUE = "huey.redis.jobs";
+    static final List<JobTake> LIBRARY = List.of(of(LIBRARY_QUEUE, "BRPOP # 0.3"),
+            of(LIBRARY_QUEUE, "RPOP #"));
     static final List<JobTake> BATCHES = List.of(script("batch", "RPOP #"),
             script("batch", "LRANGE # 0 -1", "DEL #"),
             of("batch", "MULTI", "LRANGE # 0 2", "LTRIM # 3 -1", "EXEC"));
@@ -45,6 +49,10 @@ record JobTake(String queue, List<String> commands) {
     /// Whether redelivery allows for a worker that drops these jobs when another node fails.
     boolean needsSecondNode() {
         return !queue.equals("batch");
+    }
+
+    boolean needsRecord() {
+        return queue.equals(LIBRARY_QUEUE);
     }
 
     void send(WireClient connection, Consumer<WireReply> onReply) {

@@ -18,6 +18,8 @@ public final class WireClient {
 
     private static final int NARROW_WINDOW_BYTES = 512;
     private static final int WINDOW_BYTES = 64 * 1024;
+    /// Far sooner than in production, so that a run need not wait.
+    private static final long PROBES_END = 15 * World.SECOND;
 
     private final World world;
     private final int node;
@@ -140,6 +142,15 @@ public final class WireClient {
     public void reset() {
         flush();
         output.end(End.RESET);
+        close();
+    }
+
+    /// Ends the client without a word to its node.
+    public void losePower() {
+        flush();
+        input.cut();
+        output.cut();
+        world.after(PROBES_END, output::timeOut);
         close();
     }
 

@@ -89,6 +89,16 @@ record StrainedWrites(KeyValueStore store, World world,
         }
 
         @Override
+        public long inputEndedNanos() {
+            return patient.inputEndedNanos();
+        }
+
+        @Override
+        public boolean hasGivenUp() {
+            return patient.hasGivenUp();
+        }
+
+        @Override
         public boolean holdLaterWrites() {
             return ordered.holdLaterWrites();
         }

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelMetadata;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelConfig;
@@ -21,9 +22,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.bellwether.resp.connection.TcpReplySocket;
 import org.bellwether.simulation.sockets.TcpStream.End;
 
 /// The node's end of a client's connection. Only the system calls are simulated, so Netty's own
@@ -34,8 +38,7 @@ public final class SimulatedSocket extends AbstractChannel implements DuplexChan
     private static final SocketAddress ADDRESS = new InetSocketAddress(
             InetAddress.getLoopbackAddress(), 6379);
 
-    private final ChannelConfig config = new DefaultChannelConfig(this)
-            .setAllocator(new HeapBuffers());
+    private final ChannelConfig config = new SocketOptions().setAllocator(new HeapBuffers());
     private final TcpStream input;
     private final TcpStream output;
     /// The bytes that had arrived at each write, by the bytes that were written up to its end.
@@ -44,6 +47,7 @@ public final class SimulatedSocket extends AbstractChannel implements DuplexChan
     private boolean isOpen = true;
     private boolean isInputShutdown;
     private boolean awaitsRoom;
+    private boolean resetsAtClose;
 
     /// A process may die with unreleased buffers, which the garbage collector must free.
     private static final class HeapBuffers extends AbstractByteBufAllocator {
@@ -63,6 +67,37 @@ public final class SimulatedSocket extends AbstractChannel implements DuplexChan
         }
     }
 
+    /// Answers `getsockopt` as Linux does.
+    private final class SocketOptions extends DefaultChannelConfig {
+        SocketOptions() {
+            super(SimulatedSocket.this);
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // Each option gets its own type.
+        public <T> T getOption(ChannelOption<T> option) {
+            if (option.equals(TcpReplySocket.TCP_INFO)) return (T) tcpInfo();
+            if (option.equals(TcpReplySocket.SO_ERROR))
+                return (T) Integer.valueOf(input.hasFinArrived() ? TcpReplySocket.EPIPE : 0);
+            return super.getOption(option);
+        }
+
+        @Override
+        public <T> boolean setOption(ChannelOption<T> option, T value) {
+            resetsAtClose |= option.equals(ChannelOption.SO_LINGER);
+            return super.setOption(option, value);
+        }
+    }
+
+    private ByteBuffer tcpInfo() {
+        boolean isReset = input.arrivedEnd() == End.RESET;
+        return ByteBuffer.allocate(TcpReplySocket.TCP_INFO.length()).order(ByteOrder.nativeOrder())
+                .put(TcpReplySocket.STATE, (byte) (isReset ? TcpReplySocket.TCP_CLOSE : 1))
+                .putInt(TcpReplySocket.UNACKED_SEGMENTS, output.hasInFlight() ? 1 : 0)
+                .putLong(TcpReplySocket.BYTES_ACKED, output.acknowledgedBytes())
+                .putLong(TcpReplySocket.BYTES_RECEIVED, input.arrivedBytes());
+    }
+
     public SimulatedSocket(TcpStream input, TcpStream output) {
         super(null);
         this.input = input;
@@ -71,10 +106,14 @@ public final class SimulatedSocket extends AbstractChannel implements DuplexChan
 
     /// Called on the node's loop.
     public void accept(SimulatedEventLoop loop, ChannelInboundHandler connection) {
-        input.onArrival(this::poll);
+        input.onArrival(() -> {
+            if (input.arrivedEnd() != End.RESET) output.acknowledge();
+            poll();
+        });
         output.onRoom(() -> {
             if (awaitsRoom) poll();
         });
+        TcpReplySocket.addTo(this);
         pipeline().addLast(connection);
         var _ = loop.register(this);
     }
@@ -82,6 +121,7 @@ public final class SimulatedSocket extends AbstractChannel implements DuplexChan
     /// Closes the socket as the kernel does if no process has it.
     public void abort() {
         isOpen = false;
+        if (resetsAtClose) output.end(End.RESET);
         input.closeSocket(output);
     }
 

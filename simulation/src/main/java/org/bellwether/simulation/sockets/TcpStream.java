@@ -10,6 +10,7 @@ import org.bellwether.simulation.world.World;
 public final class TcpStream {
 
     public static final long DELAY_MAX = 400 * World.MICRO;
+    private static final long ACK_DELAY = 40 * World.MILLI;
     private static final int SPLIT_PERCENT = 20;
 
     private final World world;
@@ -25,6 +26,13 @@ public final class TcpStream {
     private long arrivedBytes;
     private long readBytes;
     private long lastArrival;
+    /// What has arrived while the receiver had its socket open, and the part that the sender knows.
+    private long takenBytes;
+    private long acknowledgedBytes;
+    private long acknowledgementDue;
+    private boolean isReceiverClosed;
+    private boolean isCut;
+    private boolean hasFinArrived;
     private End wantedEnd = End.NONE;
     private End sentEnd = End.NONE;
     private End arrivedEnd = End.NONE;
@@ -68,6 +76,33 @@ public final class TcpStream {
         return wantedEnd != End.NONE;
     }
 
+    /// The receiver delays an acknowledgement, unless it has something to send.
+    long acknowledgedBytes() {
+        if (!isCut && world.now() >= acknowledgementDue) acknowledge();
+        return acknowledgedBytes;
+    }
+
+    /// Called when a segment of the receiver has arrived.
+    void acknowledge() {
+        acknowledgedBytes = takenBytes;
+    }
+
+    boolean hasInFlight() {
+        return sentBytes > acknowledgedBytes();
+    }
+
+    /// Nothing arrives any more, as when either machine loses power.
+    public void cut() {
+        var _ = acknowledgedBytes();
+        isCut = true;
+    }
+
+    /// The receiver's probes have got no answer.
+    public void timeOut() {
+        arrivedEnd = End.RESET;
+        onArrival.run();
+    }
+
     private void transmit() {
         while (!unsent.isEmpty() && room() > 0) {
             int most = Math.min(unsent.length(), room());
@@ -78,17 +113,24 @@ public final class TcpStream {
             deliver(chance.between(1, DELAY_MAX), () -> {
                 received.addLast(segment);
                 arrivedBytes += segment.length();
+                if (isReceiverClosed) return;
+                if (acknowledgedBytes() == takenBytes) acknowledgementDue = world.now() + ACK_DELAY;
+                takenBytes = arrivedBytes;
             });
         }
         if (!unsent.isEmpty() || sentEnd == wantedEnd) return;
         var end = wantedEnd;
         sentEnd = end;
-        deliver(lastArrival > world.now() ? 0 : DELAY_MAX, () -> arrivedEnd = end);
+        deliver(lastArrival > world.now() ? 0 : DELAY_MAX, () -> {
+            hasFinArrived |= end == End.FIN;
+            arrivedEnd = end;
+        });
     }
 
     private void deliver(long delay, Runnable arrival) {
         lastArrival = Math.max(lastArrival, world.now() + delay);
         world.at(lastArrival, () -> {
+            if (isCut) return;
             arrival.run();
             onArrival.run();
         });
@@ -118,6 +160,10 @@ public final class TcpStream {
         return arrivedEnd;
     }
 
+    boolean hasFinArrived() {
+        return hasFinArrived;
+    }
+
     long arrivedBytes() {
         return arrivedBytes;
     }
@@ -127,6 +173,7 @@ public final class TcpStream {
     ///
     /// @param outgoing the stream that this socket sends
     public void closeSocket(TcpStream outgoing) {
+        isReceiverClosed = true;
         onArrival = () -> outgoing.end(hasUnread() ? End.RESET : End.FIN);
         onArrival.run();
     }

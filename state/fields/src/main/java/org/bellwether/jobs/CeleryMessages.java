@@ -51,7 +51,7 @@ public final class CeleryMessages {
         return field.find() ? hash(field.group(1)) : NO_TAG;
     }
 
-    private static long hash(String tag) {
+    static long hash(String tag) {
         long hash = 0;
         for (int i = 0; i < tag.length(); i++)
             hash = hash * HASH_FACTOR + tag.charAt(i);

@@ -126,7 +126,7 @@ public enum LibraryQueue {
         return ALL.stream().anyMatch(queue -> queue.isSchedule() && queue.name.matches(text));
     }
 
-    private boolean isSchedule() {
+    public boolean isSchedule() {
         return this == SIDEKIQ_SCHEDULE || this == SIDEKIQ_RETRY || this == HUEY_SCHEDULE
                 || this == SYMFONY_SCHEDULE;
     }
@@ -180,7 +180,7 @@ public enum LibraryQueue {
                 .toList();
     }
 
-    private static String textOf(Bytes key) {
+    static String textOf(Bytes key) {
         return key.length() > KEY_BYTES_MAX ? "" : new String(key.array(), ISO_8859_1);
     }
 }

@@ -28,7 +28,7 @@ public interface PopTracker {
     /// Whether planned stops are about to end the quorum, after which no pop can be confirmed.
     boolean isQuorumEnding();
 
-    PoppingClient newRecipient();
+    PoppingClient newRecipient(ReplySocket socket);
 
     /// Returns the step that cancels the elements of these pops which its transaction has pushed
     /// back.
@@ -78,6 +78,12 @@ public interface PopTracker {
         @Nullable
         TrackedPop begin(Risk risk);
 
+        /// Whether a reply is on its way. After a close, the node cannot learn that it has arrived.
+        boolean awaitsAcknowledgement();
+
+        /// Reports that the client has closed its sending side. That looks the same as its death.
+        void onInputEnd();
+
         /// Reports that either side has closed the connection.
         void close();
     }
@@ -113,8 +119,13 @@ public interface PopTracker {
         /// Reports for how long the cluster has delayed the reply.
         void onDelayed(long nanos);
 
+        /// The reply is being written to the socket.
+        void sending();
+
         /// The socket has taken the whole reply, and the client had not closed it before.
-        void sent();
+        ///
+        /// @param endBytes the [ReplySocket.Progress] at which the reply has arrived
+        void sent(long endBytes);
 
         /// The client gets no elements. Popped elements return, even if the pop commits later.
         void abandon();

@@ -13,7 +13,8 @@ import org.bellwether.api.Settings;
 /// @param excluded  the setting `redeliver-exclude`
 public record RedeliveryScope(boolean isAuto, boolean coversAll, List<Bytes> prefixes,
         List<Bytes> excluded) {
-    public static final RedeliveryScope NONE = of(Settings.DEFAULT);
+    public static final RedeliveryScope NONE = new RedeliveryScope(false, false, List.of(),
+            List.of());
 
     public static RedeliveryScope of(Settings settings) {
         return new RedeliveryScope(settings.isOn(Setting.REDELIVER_AUTO),

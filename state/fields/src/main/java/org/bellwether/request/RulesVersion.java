@@ -1,6 +1,7 @@
 package org.bellwether.request;
 
 import java.util.List;
+import java.util.Map;
 import org.bellwether.api.Adopt;
 import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Command;
@@ -16,6 +17,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Sequence;
 import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Txn;
@@ -53,10 +55,20 @@ public final class RulesVersion {
     /// Nodes tell each other whether their data is intact. Redelivery can undo RQ's move. Release
     /// 0.6.0 has this version.
     public static final int V9 = 9;
+    /// `redeliver-auto` is on by default. A forward says when its clients were last seen, and a
+    /// leader says when it has had no space for a worker's write.
+    public static final int V10 = 10;
     /// The newest version that this program applies.
-    public static final int NEWEST = V9;
+    public static final int NEWEST = V10;
 
     private RulesVersion() {}
+
+    /// Returns the settings in effect under a version, given those that are stored.
+    public static Settings settingsIn(int version, Settings stored) {
+        return version >= V10 || stored.values().containsKey(Setting.REDELIVER_AUTO.word())
+                ? stored
+                : stored.with(new SettingsEdit(Map.of(Setting.REDELIVER_AUTO, "no")));
+    }
 
     /// Returns the first version in which the log can contain this request. It allocates nothing,
     /// because every node asks for each command that it applies.

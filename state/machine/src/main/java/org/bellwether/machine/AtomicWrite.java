@@ -109,7 +109,7 @@ final class AtomicWrite implements Draft {
 
     private WriteTakes followTakes() {
         if (takes == null) {
-            takes = new WriteTakes(execution, work);
+            takes = new WriteTakes(execution, work, entry.workerSigns());
             execution.reportTakesTo(takes);
         }
         return takes;

@@ -248,7 +248,7 @@ public final class CommandExecutor implements RunningWrite {
     Outcome editSettings(SettingsEdit edit) {
         var tooNew = refusalByVersion(edit);
         if (tooNew != null) return tooNew;
-        var before = keyspace.catalog().settings();
+        var before = keyspace.catalog().storedSettings();
         var after = before.with(edit);
         if (!after.equals(before)) keys.apply(new Mutation.Configure(after));
         return reader.applied(Result.Done.DONE);
@@ -271,7 +271,7 @@ public final class CommandExecutor implements RunningWrite {
 
     /// Changes only the note. [AtomicWrite] performs the steps.
     Outcome editNote(NoteEdit edit) {
-        var settings = keyspace.catalog().settings();
+        var settings = keyspace.catalog().storedSettings();
         if (!settings.note(edit.name()).equals(edit.expected())) {
             return new Outcome.Refused(new Refusal.Conflict(
                     "the cluster's note '" + edit.name() + "' was changed in the meantime"));

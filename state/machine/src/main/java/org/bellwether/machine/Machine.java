@@ -213,7 +213,7 @@ public final class Machine implements ChangeFeed {
         isReplaying = storage.appliedIndex() <= publishedThrough;
         if (!isReplaying) publishedThrough = storage.appliedIndex();
         reporter.committed(entry.notifier(), revision(), isReplaying ? (_, _) -> {} : subscriber);
-        reportSettings(entry.catalog().settings());
+        reportSettings((keepsRules ? entry.catalog() : catalog()).settings());
         entry.notifier().changedLeases().forEach(leaseListener::accept);
     }
 

@@ -23,6 +23,7 @@ import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.machine.redelivery.PollFinder;
+import org.bellwether.machine.redelivery.WorkerSigns;
 import org.bellwether.machine.removals.HiddenChanges;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.scope.CommandScope;
@@ -32,6 +33,7 @@ import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.machine.views.StoredKey;
+import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
@@ -60,6 +62,7 @@ public final class OpenEntry {
     private final WriteLimits limits;
     private final WriteHost host;
     private final PollFinder pollFinder;
+    private final WorkerSigns workerSigns;
     private final Journal journal;
     private final ChangedKeyspace keyspace;
     private final CommandExecutor execution;
@@ -101,6 +104,7 @@ public final class OpenEntry {
         this.limits = limits;
         this.host = host;
         this.pollFinder = new PollFinder(now, start.calls(), before.version());
+        this.workerSigns = new WorkerSigns(start.calls());
         this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());
         this.journal = new Journal(limits.pieceBytes());
         this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
@@ -308,6 +312,12 @@ public final class OpenEntry {
     void onStep(StoreRequest step) {
         if (usedKeys != null) usedKeys.note(step);
         pollFinder.onStep(0, step);
+        if (workerSigns.inspectsSteps()) RequestDescription.forEachPart(step, workerSigns::onStep);
+    }
+
+    /// Returns the signs of the last write. They are valid until the next one.
+    public WorkerSigns workerSigns() {
+        return workerSigns;
     }
 
     /// Whether the first queue from which the last write has taken still exists.
@@ -344,6 +354,7 @@ public final class OpenEntry {
         host.budget().renew();
         scriptBytes = 0;
         pollFinder.clear();
+        workerSigns.clear();
     }
 
     /// Sets the memory of the running script or transaction, beside its changes.

@@ -58,7 +58,7 @@ public final class PartialReplay {
         machine.onReplay(this::suspectKeysOfCommands);
         if (machine.version() < RulesVersion.V5) return;
         // This begins the histories that the settings ask for.
-        pending.add(new Mutation.Configure(machine.catalog().settings()));
+        pending.add(new Mutation.Configure(machine.catalog().storedSettings()));
         applyPending();
     }
 

@@ -42,7 +42,7 @@ class CollectionsOnFaultyDiskTest {
     private static final List<String> KEYS = List.of("list", "hash", "set", "zset", "stream",
             "deleted");
     private static final List<String> GROWING = List.of("RPUSH list new", "LSET list 0 new",
-            "LINSERT list BEFORE absent new", "LMOVE list new LEFT LEFT", "HSET hash new 1",
+            "LINSERT list BEFORE absent new", "LMOVE list list LEFT RIGHT", "HSET hash new 1",
             "HINCRBY hash new 1", "HEXPIRE hash 100 FIELDS 1 1", "SADD set new",
             "SUNIONSTORE new set", "ZADD zset 1 new", "ZRANGESTORE new zset 0 -1",
             "XADD stream * f v", "XGROUP CREATE stream new 0", "SORT list ALPHA STORE new",

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,6 +27,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
@@ -123,6 +126,10 @@ class WaitsTest {
         for (var node : cluster.nodes())
             Await.eagerly("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
         cluster.awaitReady();
+        // So would the note of a new queue.
+        cluster.leader().store
+                .write(new SettingsEdit(Map.of(Setting.REDELIVER_AUTO, "no")), TIMEOUT).join()
+                .orThrow();
         assertEquals("0", pop(cluster.leader(), "0").element());
         for (var node : cluster.nodes())
             assertLength(0, node);

@@ -82,7 +82,7 @@ class QueuesCommandTest {
     @Test
     void statusNamesOnlyTheQueuesAtRisk_untilItsAdviceIsFollowed() {
         assertSays("no queues", bell("queues"));
-        bell("config redeliver-prefixes queue: redeliver-exclude tokens");
+        bell("config redeliver-auto no redeliver-prefixes queue: redeliver-exclude tokens");
         List.of("default", "queue:\033\377", "tokens").forEach(this::work);
         for (int i = 0; i < POPS; i++) {
             redis.lpush("moved", "job");

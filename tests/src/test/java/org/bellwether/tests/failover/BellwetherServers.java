@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.config.StartException;
@@ -15,13 +16,20 @@ import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.FaultyDisks;
 import org.bellwether.tests.harness.PeerRelays;
+import org.bellwether.tests.harness.SmallDisk;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.manual.ManualPage;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
-/// A secure cluster with default timing, redelivery, and the manual's configuration of HAProxy.
+/// A secure cluster with default timing and settings, and the manual's configuration of HAProxy.
 final class BellwetherServers implements ReplicatedServers {
+    private static final int DISK_MEBIBYTES = 1_000;
+    /// Less than a node keeps free.
+    private static final int LEFT_MEBIBYTES = 50;
+
+    private final SmallDisk smallDisk;
     private final PeerRelays network = new PeerRelays();
     private final FaultyDisks disks;
     private final TestCluster cluster;
@@ -29,21 +37,20 @@ final class BellwetherServers implements ReplicatedServers {
     /// The output of the processes that have ended, by node.
     private final Map<Integer, List<String>> output = new TreeMap<>();
 
-    BellwetherServers(Path dir) throws IOException, StartException {
+    /// @param hasSmallDisks whether [#fillDisks] works. The nodes then lose their data at a restart
+    BellwetherServers(Path dir, boolean hasSmallDisks) throws IOException, StartException {
         disks = new FaultyDisks(dir);
+        smallDisk = new SmallDisk(dir);
         // Only partitions need the relays, which cost CPU time and delay each new connection.
         cluster = TestCluster.secureForFaults(
-                FailoverRun.hasPartitions() ? network::routeTo : UnaryOperator.identity(), disks,
-                dir, "--drain", "2s");
+                FailoverRun.hasPartitions() ? network::routeTo : UnaryOperator.identity(),
+                hasSmallDisks ? smallDisk.before(DISK_MEBIBYTES) : disks.wrapper(), dir, "--drain",
+                "2s");
         caFile = dir.resolve("ca.pem");
     }
 
-    /// Saves the CA certificate, and enables redelivery.
-    void configure() throws IOException, InterruptedException {
+    void saveCaFile() throws IOException, InterruptedException {
         Files.writeString(caFile, cluster.get(awaitHealthy(), "/v1/ca.pem"));
-        try (var client = connect(awaitHealthy())) {
-            client.configSet("redeliver-auto", "yes");
-        }
     }
 
     /// After this, a failure repeats none of the earlier jobs.
@@ -51,6 +58,45 @@ final class BellwetherServers implements ReplicatedServers {
         try (var client = connect(awaitHealthy())) {
             Await.until("all pops to be confirmed",
                     () -> client.info("stats").contains("redelivery_kept_pops:0"));
+        }
+    }
+
+    /// Counts those of the running processes.
+    long returnedPops() {
+        return NODES.stream().mapToLong(node -> {
+            try (var client = connect(node)) {
+                return Long.parseLong(client.info("stats")
+                        .replaceAll("(?s).*redelivery_returned_pops:(\\d+).*", "$1"));
+            }
+        }).sum();
+    }
+
+    /// Keeps the disks of all nodes full while `meanwhile` runs.
+    void fillDisks(boolean leavesSpace, Runnable meanwhile) {
+        try {
+            for (int node : NODES)
+                smallDisk.fill(cluster.process(node), leavesSpace ? LEFT_MEBIBYTES : 0);
+            awaitWrites(false);
+            meanwhile.run();
+            for (int node : NODES)
+                smallDisk.makeRoom(cluster.process(node));
+            awaitWrites(true);
+        } catch (IOException broken) {
+            throw new UncheckedIOException(broken);
+        }
+    }
+
+    /// A node notices a full disk when it needs more of it.
+    private void awaitWrites(boolean areAccepted) {
+        try (var client = connect(awaitHealthy())) {
+            Await.eagerly(areAccepted ? "writes to resume" : "a refusal", () -> {
+                try {
+                    client.set("ballast", UUID.randomUUID().toString().repeat(1_000));
+                    return areAccepted;
+                } catch (JedisDataException refused) {
+                    return !areAccepted && String.valueOf(refused.getMessage()).startsWith("OOM");
+                }
+            });
         }
     }
 

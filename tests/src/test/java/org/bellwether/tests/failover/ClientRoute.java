@@ -41,19 +41,20 @@ enum ClientRoute {
     /// to meet a job on its way out of the schedule.
     private String sidekiq() {
         var address = switch (this) {
-            case HAPROXY -> "redis = { url: 'rediss://127.0.0.1:PORT/DATABASE' }";
+            case HAPROXY -> "redis = { url: 'redis://127.0.0.1:PORT/DATABASE' }";
             case SENTINEL -> """
                     sentinels = PORTS.map { |port| { host: '127.0.0.1', port: port, **login } }
                     """ + unlessDefaults("""
                     sentinels.each { |sentinel| sentinel[:reconnect_attempts] = 0 }
                     """) + """
                     redis = { url: 'rediss://mymaster/DATABASE', sentinels: sentinels }
+                    redis.merge!(ssl: true, ssl_params: { ca_file: 'CA_FILE' })
                     """;
         };
         return """
                 login = { username: 'USER', password: 'PASSWORD' }
                 %s
-                redis.merge!(ssl: true, ssl_params: { ca_file: 'CA_FILE' }, **login)
+                redis.merge!(login)
                 """.formatted(address) + unlessDefaults("""
                 redis.merge!(reconnect_attempts: [0, 0.1, 0.5] + [1] * 30)
                 """) + """
@@ -69,19 +70,18 @@ enum ClientRoute {
     private String celery() {
         var address = switch (this) {
             case HAPROXY -> """
-                    broker_url = 'rediss://USER:PASSWORD@127.0.0.1:PORT/DATABASE'
+                    broker_url = 'redis://USER:PASSWORD@127.0.0.1:PORT/DATABASE'
                     broker_transport_options = {}
                     """;
             case SENTINEL -> PYTHON_LOGIN + """
                     broker_url = ';'.join(f'sentinel://USER:PASSWORD@127.0.0.1:{port}/DATABASE'
                                           for port in PORTS)
                     broker_transport_options = {'master_name': 'mymaster', 'sentinel_kwargs': login}
+                    broker_use_ssl = {'ssl_cert_reqs': 'required', 'ssl_ca_certs': 'CA_FILE'}
                     """;
         };
         // By default, Celery runs a job that it has recorded and then dropped after an hour.
-        return address + """
-                broker_use_ssl = {'ssl_cert_reqs': 'required', 'ssl_ca_certs': 'CA_FILE'}
-                """ + unlessDefaults("""
+        return address + unlessDefaults("""
                 broker_transport_options['visibility_timeout'] = 20
                 task_acks_late = True
                 task_publish_retry_policy = dict(max_retries=60, interval_start=0,
@@ -90,12 +90,12 @@ enum ClientRoute {
     }
 
     private String redisPy() {
-        return PYTHON_LOGIN + switch (this) {
+        return switch (this) {
             case HAPROXY -> """
                     from redis import Redis
-                    connection = Redis('127.0.0.1', PORT, DATABASE, **login)
+                    connection = Redis('127.0.0.1', PORT, DATABASE, 'PASSWORD', username='USER')
                     """;
-            case SENTINEL -> """
+            case SENTINEL -> PYTHON_LOGIN + """
                     from redis import Sentinel
                     nodes = [('127.0.0.1', port) for port in PORTS]
                     sentinel = Sentinel(nodes, sentinel_kwargs=login, **login)
@@ -139,12 +139,12 @@ enum ClientRoute {
             case SENTINEL -> """
                     name: 'mymaster', sentinels: PORTS.map((port) => ({ host: '127.0.0.1', port })),
                     sentinelUsername: 'USER', sentinelPassword: 'PASSWORD',
-                    sentinelTLS: tls, enableTLSForSentinelMode: true
+                    tls, sentinelTLS: tls, enableTLSForSentinelMode: true
                     """;
         };
         return """
                 const tls = { ca: require('node:fs').readFileSync('CA_FILE') };
-                module.exports = { username: 'USER', password: 'PASSWORD', tls, db: DATABASE, %s };
+                module.exports = { username: 'USER', password: 'PASSWORD', db: DATABASE, %s };
                 """.formatted(address);
     }
 }

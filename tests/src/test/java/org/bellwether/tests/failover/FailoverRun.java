@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Terminal;
+import org.bellwether.tests.redis.ApplicationCluster;
 import org.bellwether.tests.redis.QueueLibrary;
 import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,9 @@ final class FailoverRun implements AutoCloseable {
     private static final String STALLS = "stalls";
     private static final String FREEZES = "freezes";
     private static final String PARTITIONS = "partitions";
+    private static final String POWER_LOSSES = "powerLosses";
+    private static final String FULL_DISKS = "fullDisks";
+    private static final int USUAL_FULL_DISKS = 4;
     private static final int USUAL_PARTITIONS = 4;
     private static final List<QueueLibrary> LIBRARIES = Stream
             .of(System.getProperty("bellwether.failover.libraries",
@@ -57,6 +62,8 @@ final class FailoverRun implements AutoCloseable {
     private final List<JobLoad> loads = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger ticks = new AtomicInteger();
+    private final int haProxyPort = Ports.row(1);
+    private String haProxyFile = "";
     private @Nullable BellProcess haProxy;
     /// Null while no jobs are added.
     private volatile @Nullable String phase;
@@ -68,9 +75,10 @@ final class FailoverRun implements AutoCloseable {
     void start(Path dir) throws IOException, InterruptedException {
         assumeTrue(Terminal.has("haproxy"), "haproxy is not on the PATH");
         servers.awaitHealthy();
-        int port = Ports.row(1);
-        haProxy = BellProcess.startAs(List.of("haproxy", "-db", "-f"), Files
-                .writeString(dir.resolve("haproxy.cfg"), servers.haProxyConfig(port)).toString());
+        haProxyFile = Files
+                .writeString(dir.resolve("haproxy.cfg"), servers.haProxyConfig(haProxyPort))
+                .toString();
+        startHaProxy();
         for (var library : LIBRARIES) {
             // redis-py would parse all public CAs for each connection, and RQ connects for each job.
             var program = Stream.concat(Stream.of("env", "SSL_CERT_FILE=" + servers.caFile(),
@@ -79,7 +87,9 @@ final class FailoverRun implements AutoCloseable {
             for (var route : ClientRoute.values()) {
                 var name = (library + "-" + route).toLowerCase(Locale.ROOT);
                 var settings = route.settings(library, applications.size(),
-                        route == ClientRoute.HAPROXY ? List.of(port) : servers.sentinelPorts(),
+                        route == ClientRoute.HAPROXY
+                                ? List.of(haProxyPort)
+                                : servers.sentinelPorts(),
                         servers.caFile());
                 applications.add(new QueueApplication(name, library, program,
                         Files.writeString(dir.resolve(name), settings)));
@@ -90,6 +100,10 @@ final class FailoverRun implements AutoCloseable {
         }
         var _ = timer.scheduleWithFixedDelay(this::onTimer, 0, 1_000 / TICKS_PER_SECOND,
                 TimeUnit.MILLISECONDS);
+    }
+
+    private void startHaProxy() {
+        haProxy = BellProcess.startAs(List.of("haproxy", "-db", "-f"), haProxyFile);
     }
 
     private void onTimer() {
@@ -182,6 +196,58 @@ final class FailoverRun implements AutoCloseable {
         loads.forEach(JobLoad::awaitScheduler);
     }
 
+    /// The machine with all workers and their HAProxy loses power while they wait for jobs. Another
+    /// one takes over, but the first jobs still go to the dead connections.
+    void runPowerLosses(BellwetherServers cluster) {
+        for (int i = 0; i < count(POWER_LOSSES, 2); i++) {
+            awaitLastJobs();
+            cluster.awaitPopsConfirmed();
+            long returned = cluster.returnedPops();
+            var proxy = Objects.requireNonNull(haProxy);
+            var words = Stream.concat(Stream.of((long) haProxyPort, proxy.pid()),
+                    applications.stream().flatMap(QueueApplication::retireWorker));
+            try (var machine = BellProcess.startAs(ApplicationCluster.python("power_loss.py"),
+                    words.map(String::valueOf).toArray(String[]::new))) {
+                machine.awaitLine("down");
+                proxy.awaitExit();
+                startHaProxy();
+                loads.forEach(load -> load.addOne(POWER_LOSSES));
+                awaitTicks(TICKS_PER_SECOND / 2);
+                loads.forEach(load -> load.addOne(POWER_LOSSES));
+                for (var each : applications) {
+                    each.replaceWorker();
+                    each.awaitReady();
+                }
+                Await.until("a job to return", () -> cluster.returnedPops() > returned);
+                awaitLastJobs();
+            }
+        }
+    }
+
+    static boolean hasFullDisks() {
+        return count(FULL_DISKS, USUAL_FULL_DISKS) > 0;
+    }
+
+    /// Another program fills all disks, in turn to the last byte, and so far that writes are
+    /// refused. In the second case, the workers must finish all jobs before there is space again.
+    void runFullDisks(BellwetherServers cluster) {
+        var fills = new AtomicInteger();
+        repeat(FULL_DISKS, USUAL_FULL_DISKS, _ -> {
+            boolean leavesSpace = fills.getAndIncrement() % 2 == 0;
+            cluster.fillDisks(leavesSpace, () -> {
+                awaitTicks(OUTAGE_TICKS);
+                if (leavesSpace) awaitDrained();
+            });
+        });
+    }
+
+    private void awaitDrained() {
+        for (var each : applications) {
+            Await.until(() -> each.name() + " to finish " + each.missing(FULL_DISKS),
+                    () -> each.refused(FULL_DISKS) > 0 && each.missing(FULL_DISKS).isEmpty());
+        }
+    }
+
     private static int replicaOf(int leader) {
         return ReplicatedServers.others(leader).getFirst();
     }
@@ -257,7 +323,8 @@ final class FailoverRun implements AutoCloseable {
         if (haProxy != null) haProxy.close();
         System.out.println(
                 FailoverReport.byPhase(applications,
-                        List.of(HANDOVERS, RESTARTS, STALLS, PAUSES, KILLS, FREEZES, PARTITIONS)));
+                        List.of(HANDOVERS, RESTARTS, STALLS, PAUSES, KILLS, FREEZES, PARTITIONS,
+                                POWER_LOSSES, FULL_DISKS)));
         System.out.print(FailoverReport.totals(applications));
         var logs = servers.logs();
         for (var each : applications)

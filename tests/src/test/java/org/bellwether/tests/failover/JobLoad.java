@@ -40,6 +40,10 @@ final class JobLoad {
             application.requestJob(nextId(KINDS.get(tick / ticksPerJob % KINDS.size()), phase));
     }
 
+    synchronized void addOne(String phase) {
+        application.requestJob(nextId(KINDS.getFirst(), phase));
+    }
+
     void scheduleOne(String phase) {
         schedule(phase, 1);
     }

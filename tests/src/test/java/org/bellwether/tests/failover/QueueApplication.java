@@ -26,6 +26,7 @@ public final class QueueApplication implements AutoCloseable {
     private final List<BellProcess> exitedWorkers = new ArrayList<>();
     private List<String> missingBeforeExtraWorker = List.of();
     private int requests;
+    private boolean isSupervised = true;
 
     public QueueApplication(String name, QueueLibrary library, List<String> program,
             Path settings) {
@@ -54,10 +55,24 @@ public final class QueueApplication implements AutoCloseable {
     }
 
     public synchronized void supervise() {
-        if (workers.getLast().isAlive()) return;
+        if (!isSupervised || workers.getLast().isAlive()) return;
         System.out.println("the worker of " + name + " has exited");
         exitedWorkers.add(workers.getLast());
         startWorker();
+    }
+
+    /// Returns the processes of the worker, which is no longer supervised until [#replaceWorker].
+    synchronized Stream<Long> retireWorker() {
+        isSupervised = false;
+        var worker = workers.getLast();
+        return ProcessHandle.of(worker.pid()).stream()
+                .flatMap(it -> Stream.concat(Stream.of(it), it.descendants()))
+                .map(ProcessHandle::pid);
+    }
+
+    synchronized void replaceWorker() {
+        startWorker();
+        isSupervised = true;
     }
 
     /// The present worker keeps running, because stopping it could lose the jobs that it holds.

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bellwether.tests.harness.SmallDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,8 +32,8 @@ class QueueFailoverTest {
             measureRedis(dir);
             return;
         }
-        try (var servers = new BellwetherServers(dir); var run = new FailoverRun(servers)) {
-            servers.configure();
+        try (var servers = new BellwetherServers(dir, false); var run = new FailoverRun(servers)) {
+            servers.saveCaFile();
             run.start(dir);
             if (ClientSettings.CHOSEN == ClientSettings.DEFAULTS) {
                 measure(run, () -> runOutages(run, servers));
@@ -55,9 +56,24 @@ class QueueFailoverTest {
         }
     }
 
+    /// It has a cluster of its own, because small disks are in memory, and end with their nodes.
+    @Test
+    void noAcknowledgedJobIsLostWithFullDisks(@TempDir Path dir) throws Exception {
+        if (Boolean.getBoolean("bellwether.failover.redis") || !FailoverRun.hasFullDisks()) return;
+        new SmallDisk(dir).require();
+        try (var servers = new BellwetherServers(dir, true); var run = new FailoverRun(servers)) {
+            servers.saveCaFile();
+            run.start(dir);
+            run.runFullDisks(servers);
+            run.awaitLastJobs();
+            assertAll(run.applications().stream().map(each -> () -> checkNoneLost(each)));
+        }
+    }
+
     private static void runOutages(FailoverRun run, BellwetherServers servers) {
         run.runFreezes();
         run.runPartitions(servers);
+        run.runPowerLosses(servers);
     }
 
     /// Celery itself puts its unfinished jobs back when a connection closes, and logs their number.

@@ -126,8 +126,10 @@ final class SentinelServers implements ReplicatedServers {
                   option tcp-check
                   tcp-check send "INFO replication\\r\\n"
                   tcp-check expect rstring role:master[[:space:]]+connected_slaves:[1-9]
+                  default-server ssl ca-file %s
                   default-server check inter 200ms rise 1 fall 1 on-marked-down shutdown-sessions
-                """.formatted(port) + NODES.stream().map(this::haProxyServer).collect(joining());
+                """.formatted(port, caFile())
+                + NODES.stream().map(this::haProxyServer).collect(joining());
     }
 
     private String haProxyServer(int node) {

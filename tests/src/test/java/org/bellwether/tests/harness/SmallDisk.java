@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A small file system, mounted on a folder. Each process that starts with [#before] gets its own, which other processes
-/// do not see.
+/// A small file system, mounted on a folder. Each process that starts with [#before] gets its own, with a copy of the
+/// folder's files. Other processes do not see it.
 public record SmallDisk(Path dir) {
     /// The command that mounts it and then executes a program, see [BellProcess#startIn].
     public List<String> before() {
@@ -22,7 +22,8 @@ public record SmallDisk(Path dir) {
 
     public List<String> before(int mebibytes) {
         return List.of("unshare", "-Urm", "sh", "-c",
-                "mount -t tmpfs -o size=" + mebibytes + "m none \"$0\" && exec \"$@\"",
+                "(cd \"$0\" && mount -t tmpfs -o size=" + mebibytes
+                        + "m none \"$0\" && cp -a . \"$0\") && exec \"$@\"",
                 dir.toString());
     }
 
@@ -47,12 +48,15 @@ public record SmallDisk(Path dir) {
 
     /// Fills it to the last byte.
     public void fill(BellProcess node) throws IOException {
+        fill(node, 0);
+    }
+
+    public void fill(BellProcess node, int leftMebibytes) throws IOException {
         try (var out = FileChannel.open(filler(node), StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE)) {
             var zeros = ByteBuffer.allocate(1 << 20);
-            while (true) {
+            while (filler(node).toFile().getUsableSpace() >= (long) leftMebibytes << 20)
                 out.write(zeros.rewind());
-            }
         } catch (IOException full) {
             if (!Files.exists(filler(node))) throw full;
         }

@@ -149,10 +149,11 @@ public final class TestCluster implements AutoCloseable {
     /// Like [#secureWithRedis], with the timing of production.
     ///
     /// @param peerRoutes maps the peer address of a node to the one that the others dial
-    public static TestCluster secureForFaults(UnaryOperator<Address> peerRoutes, FaultyDisks disks,
+    public static TestCluster secureForFaults(UnaryOperator<Address> peerRoutes,
+            List<String> wrapper,
             Path dir, String... options) throws StartException {
         return new TestCluster(dir, 3, 3, Mode.USUAL, Service.SECURE_REDIS, List.of(options),
-                peerRoutes, disks.wrapper());
+                peerRoutes, wrapper);
     }
 
     /// Like [#secureWithRedis], with the timing of production and the settings of `--drop-in`.

@@ -20,6 +20,7 @@ public final class ApplicationCluster implements AutoCloseable {
     static final String PYTHON = "/usr/bin/python3";
 
     private final TestCluster cluster;
+    private final Administrator admin;
     private final List<LoadBalancer> addresses = new ArrayList<>();
     private final List<LoadBalancer> nodeAddresses = new ArrayList<>();
     private final List<BellProcess> programs = new ArrayList<>();
@@ -39,14 +40,16 @@ public final class ApplicationCluster implements AutoCloseable {
             admin.addApplicationUser();
             admin.run(1,
                     Stream.concat(Stream.of("config"), Stream.of(settings)).toArray(String[]::new));
-            return new ApplicationCluster(cluster, ApplicationUser.dialer(cluster));
+            return new ApplicationCluster(cluster, admin, ApplicationUser.dialer(cluster));
         } catch (Exception | AssertionError failed) {
             cluster.close();
             throw failed;
         }
     }
 
-    private ApplicationCluster(TestCluster cluster, LoadBalancer.Dialer dialer) {
+    private ApplicationCluster(TestCluster cluster, Administrator admin,
+            LoadBalancer.Dialer dialer) {
+        this.admin = admin;
         this.cluster = cluster;
         for (int node : cluster.nodes()) {
             addresses.add(new LoadBalancer(Stream
@@ -69,6 +72,15 @@ public final class ApplicationCluster implements AutoCloseable {
     /// Returns the command that runs one of the programs for Node.js.
     public static List<String> node(String file) {
         return NodeJs.command(PROGRAMS.resolve(file));
+    }
+
+    /// Like [#node], for Python.
+    public static List<String> python(String file) {
+        return List.of(PYTHON, PROGRAMS.resolve(file).toString());
+    }
+
+    void configure(String setting, String value) {
+        admin.run(1, "config", setting, value);
     }
 
     List<String> ports() {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs the blocks of `docs/job-queues.md`, with the programs of [JobQueuesTest].
@@ -55,32 +57,10 @@ class JobQueuesGuideTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void sidekiqSurvivesTheLossOfEachNode(Way way) throws Exception {
-        expectJobsDone("sidekiq", QueueLibrary.SIDEKIQ.program(), settingsOfSidekiq(way));
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void hueySurvivesTheLossOfEachNode(Way way) throws Exception {
-        var program = QueueLibrary.HUEY.program();
-        expectJobsDone("huey", program, cluster.save("settings.py",
-                cluster.block(PAGE, "python", "RedisHuey").replace("huey = ",
-                        reach(way, "python") + "huey = ")));
-    }
-
-    @Test
-    void celerySurvivesTheLossOfEachNode() throws Exception {
-        var program = QueueLibrary.CELERY.program();
-        cluster.startHaProxy();
-        expectJobsDone("celery", program,
-                cluster.save("celeryconfig.py", cluster.block(PAGE, "python", "celeryconfig")));
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void bullMqSurvivesTheLossOfEachNode(Way way) throws Exception {
-        expectJobsDone("bullmq", QueueLibrary.BULLMQ.program(), settingsOfBullMq(way));
+    @CsvSource({"SIDEKIQ, HAPROXY", "SIDEKIQ, SENTINEL", "HUEY, HAPROXY", "HUEY, SENTINEL",
+            "CELERY, HAPROXY", "BULLMQ, HAPROXY", "BULLMQ, SENTINEL"})
+    void librarySurvivesTheLossOfEachNode(QueueLibrary library, Way way) throws Exception {
+        expectJobsDone(userOf(library), library.program(), settingsOf(library, way));
     }
 
     @ParameterizedTest
@@ -90,13 +70,34 @@ class JobQueuesGuideTest {
                 .concat(Stream.of("sh", "-c", "while kill -0 $PPID; do \"$@\"; done", "sh"),
                         QueueLibrary.RQ.program().stream())
                 .toList();
-        expectJobsDone("rq", restarting, cluster.save("settings.py",
-                cluster.block(PAGE, "python", "Worker(") + reach(way, "python")));
+        expectJobsDone("rq", restarting, settingsOf(QueueLibrary.RQ, way));
     }
 
     @Test
     void laravelSurvivesTheLossOfEachNode() throws Exception {
         expectJobsDone("laravel", QueueLibrary.LARAVEL.program(), settingsOfLaravel());
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HUEY_PRIORITY")
+    void workerDrainsAFullCluster_whileItsProducerIsRefused(QueueLibrary library) throws Exception {
+        var user = userOf(library);
+        var settings = settingsOf(library, Way.HAPROXY);
+        var producer = cluster.start(user, library.program(), "produce", settings);
+        producer.awaitLine("ready");
+        var backlog = Stream.generate(() -> addJobs(producer)).limit(10).flatMap(List::stream)
+                .toList();
+        cluster.type(1, "bell config maxmemory 1");
+        try {
+            var worker = cluster.start(user, library.program(), "work", settings);
+            backlog.forEach(id -> worker.awaitLine("done " + id));
+            assertFalse(worker.text().contains("maxmemory"), worker::text);
+            // Huey's producer of the guide retries for 30 seconds.
+            producer.type("plain-refused");
+            Await.until(producer::text, () -> producer.text().contains("maxmemory"));
+        } finally {
+            cluster.type(1, "bell config maxmemory 0");
+        }
     }
 
     @Test
@@ -131,6 +132,25 @@ class JobQueuesGuideTest {
         if (way == Way.SENTINEL) return cluster.block(PAGE, language, "mymaster");
         cluster.startHaProxy();
         return "";
+    }
+
+    private static String userOf(QueueLibrary library) {
+        return library.name().toLowerCase(Locale.ROOT);
+    }
+
+    private String settingsOf(QueueLibrary library, Way way) throws IOException {
+        return switch (library) {
+            case SIDEKIQ -> settingsOfSidekiq(way);
+            case BULLMQ -> settingsOfBullMq(way);
+            case LARAVEL -> settingsOfLaravel();
+            case CELERY -> cluster.save("celeryconfig.py",
+                    cluster.block(PAGE, "python", "celeryconfig") + reach(way, "python"));
+            case RQ -> cluster.save("settings.py",
+                    cluster.block(PAGE, "python", "Worker(") + reach(way, "python"));
+            case HUEY, HUEY_PRIORITY ->
+                cluster.save("settings.py", cluster.block(PAGE, "python", "RedisHuey")
+                        .replace("huey = ", reach(way, "python") + "huey = "));
+        };
     }
 
     private String settingsOfSidekiq(Way way) throws IOException {

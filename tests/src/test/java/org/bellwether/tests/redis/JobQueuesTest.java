@@ -48,7 +48,7 @@ class JobQueuesTest {
     @BeforeEach
     void start(TestInfo test) throws Exception {
         cluster = test.getDisplayName().startsWith("withoutRedelivery")
-                ? ApplicationCluster.ofManual(dir, "redeliver-all", "no")
+                ? ApplicationCluster.ofManual(dir, "redeliver-auto", "no")
                 : ApplicationCluster.ofManual(dir);
     }
 
@@ -72,6 +72,20 @@ class JobQueuesTest {
     @Test
     void beeQueueLosesNoJob() throws Exception {
         expectJobsDone(node("bee-queue.js"), () -> 0);
+    }
+
+    /// [JobQueuesGuideTest] does this with the libraries whose settings the guide has.
+    @Test
+    void beeQueueDrainsAFullCluster() {
+        producers = startOnEachNode(node("bee-queue.js"), "produce");
+        producers.forEach(it -> it.awaitLine("ready"));
+        requestJobs("before");
+        awaitAnswers();
+        cluster.configure("maxmemory", "1");
+        workers = startOnEachNode(node("bee-queue.js"), "work");
+        awaitWhileJobsAreDone(() -> "the jobs " + missing(), () -> missing().isEmpty());
+        request(producers.getFirst(), "plain-refused");
+        producers.getFirst().awaitLine("failed plain-refused");
     }
 
     @Test

@@ -142,7 +142,7 @@ class DropInTest {
         serve(1, "--new", "--drop-in").awaitLine("serving");
         var client = connect(1);
         assertEquals("1", client.get("job"));
-        assertEquals("no no no", presets(client));
+        assertEquals("no no yes", presets(client));
         assertRefused("`bell config allow-flushdb yes`", client::flushDB);
     }
 

@@ -160,7 +160,7 @@ public final class ClientPort<C extends ClientConnection> {
     }
 
     /// Closes the socket without waiting for TLS, by skipping all handlers.
-    private static void abort(Channel channel) {
+    static void abort(Channel channel) {
         var first = channel.pipeline().firstContext();
         var _ = first == null ? channel.close() : first.close();
     }

@@ -3,6 +3,7 @@ package org.bellwether.frontend.connections;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundInvoker;
 import io.netty.channel.EventLoop;
 import io.netty.channel.uring.IoUringSocketChannel;
@@ -100,6 +101,22 @@ public final class ClientSocket {
             if (socket.isOpen() && socket.tcpInfo().state() == TCP_CLOSE) {
                 var _ = socket.close();
             }
+        });
+    }
+
+    /// Closes the socket with a reset, so that the kernel sends nothing more.
+    public void reset() {
+        onSocketLoop(() -> {
+            if (!channel.isOpen()) return;
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            ClientPort.abort(channel);
+        });
+    }
+
+    /// See [KeepAlive#probeEachSecond].
+    public void probeEachSecond() {
+        onSocketLoop(() -> {
+            if (channel.isOpen()) KeepAlive.probeEachSecond(channel);
         });
     }
 

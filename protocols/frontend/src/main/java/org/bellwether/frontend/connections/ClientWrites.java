@@ -132,6 +132,11 @@ public final class ClientWrites {
         return inputEndedNanos != null;
     }
 
+    /// See [org.bellwether.api.PatientCaller#inputEndedNanos].
+    long inputEndedNanos() {
+        return inputEndedNanos == null ? -1 : queue.nowNanos() - inputEndedNanos;
+    }
+
     /// Whether the client will not read the reply to a request that it sent at this time.
     public boolean hasGivenUp(long sentNanos) {
         return closed

@@ -17,6 +17,8 @@ public final class KeepAlive {
     public static final Duration SILENCE = Duration.ofMinutes(5);
     /// Probes without an answer after which the connection ends.
     private static final int PROBES = 3;
+    /// Linux allows no more.
+    private static final int PROBES_MAX = 127;
     private static final int SILENCE_SECONDS = (int) SILENCE.toSeconds();
 
     private record Options(ChannelOption<Integer> idle, ChannelOption<Integer> interval,
@@ -36,14 +38,24 @@ public final class KeepAlive {
 
     /// @param channel a connection whose client may already be gone
     public static void start(Channel channel) {
+        probe(channel, SILENCE_SECONDS, SILENCE_SECONDS / PROBES, PROBES);
+    }
+
+    /// A machine that has rebooted answers a probe with a reset. A silent one gets two minutes,
+    /// because its client would not learn of a close during an outage, and might wait for ever.
+    static void probeEachSecond(Channel channel) {
+        probe(channel, 1, 1, PROBES_MAX);
+    }
+
+    private static void probe(Channel channel, int idleSeconds, int intervalSeconds, int count) {
         var config = channel.config();
         try {
             config.setOption(ChannelOption.SO_KEEPALIVE, true);
             for (var kind : KINDS) {
                 // False if the option is for another kind of socket.
-                if (!config.setOption(kind.idle(), SILENCE_SECONDS)) continue;
-                config.setOption(kind.interval(), SILENCE_SECONDS / PROBES);
-                config.setOption(kind.count(), PROBES);
+                if (!config.setOption(kind.idle(), idleSeconds)) continue;
+                config.setOption(kind.interval(), intervalSeconds);
+                config.setOption(kind.count(), count);
                 return;
             }
         } catch (ChannelException gone) {

@@ -248,6 +248,16 @@ public final class WriteQueue {
         }
 
         @Override
+        public long inputEndedNanos() {
+            return client.inputEndedNanos();
+        }
+
+        @Override
+        public boolean hasGivenUp() {
+            return caller == null ? client.hasGivenUp(beganNanos) : caller.hasGivenUp();
+        }
+
+        @Override
         public boolean holdLaterWrites() {
             return client.holdBehind(this);
         }

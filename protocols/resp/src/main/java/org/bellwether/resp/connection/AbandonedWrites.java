@@ -101,7 +101,7 @@ public final class AbandonedWrites {
         void onProgress() {
             if (own == null) return;
             var first = pending.first();
-            var next = first == null ? pending.firstWaiting() : first.parsed();
+            var next = pending.oldest();
             // Clients that send one write and leave must not take a commit each.
             boolean isPlaced = first != null && own.isLastWrite(first.parsed().number())
                     && store.keepsItsPlace(first);

@@ -1,6 +1,7 @@
 package org.bellwether.resp.connection;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
@@ -47,11 +48,12 @@ final class ConnectionPops {
             "the node is stopping");
     /// For how long a pop waits for confirmations at a limit, before it runs without protection.
     private static final long LIMIT_WAIT_NANOS = Duration.ofMillis(100).toNanos();
-    private static final long LIMIT_CHECK_MILLIS = 10;
+    private static final long CHECK_MILLIS = 10;
     private static final int HELD_SCRIPT_BYTES_MAX = 16 * 1024;
 
     private final RespPortState server;
     private final Lifecycle life;
+    private final Channel channel;
     private final PortTurns.Turn turn;
     private final BooleanSupplier dismissesPop;
     private final CeleryDetector celery = new CeleryDetector();
@@ -70,7 +72,8 @@ final class ConnectionPops {
     private long recordedTag = CeleryMessages.NO_TAG;
     private boolean hasSentPop;
     private boolean hasDroppedRequest;
-    private boolean checksLimit;
+    private boolean isCheckScheduled;
+    private boolean isProbed;
     /// When replies last waited for the client to read, which is no delay of the cluster.
     private long cloggedNanos = Long.MIN_VALUE;
 
@@ -79,8 +82,9 @@ final class ConnectionPops {
             boolean mayTakeTokens) {}
 
     /// @param dismissesPop returns true, and ends the connection, if the node is stopping
-    ConnectionPops(RespPortState server, Lifecycle life, PortTurns.Turn turn,
+    ConnectionPops(RespPortState server, Lifecycle life, Channel channel, PortTurns.Turn turn,
             BooleanSupplier dismissesPop) {
+        this.channel = channel;
         this.server = server;
         this.life = life;
         this.turn = turn;
@@ -160,14 +164,17 @@ final class ConnectionPops {
         boolean isCovered = isPop(request)
                 && (isWorker() || request.keys().stream().anyMatch(redelivery::covers));
         if (!isCovered && !isPoppingScript(request)) return false;
-        if (!checksLimit) {
-            checksLimit = true;
-            var _ = server.node().loop().schedule(() -> {
-                checksLimit = false;
-                turn.request();
-            }, LIMIT_CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        }
+        checkAgainSoon();
         return true;
+    }
+
+    private void checkAgainSoon() {
+        if (isCheckScheduled) return;
+        isCheckScheduled = true;
+        var _ = server.node().loop().schedule(() -> {
+            isCheckScheduled = false;
+            turn.request();
+        }, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// Returns the call that the store gets for a request; null if it is [#DISMISSED].
@@ -176,7 +183,7 @@ final class ConnectionPops {
         var redelivery = server.node().redelivery();
         if (redelivery == null || !redelivery.covers(call)) return call;
         if (dismissesPop.getAsBoolean()) return null;
-        if (recipient == null) recipient = redelivery.newRecipient();
+        if (recipient == null) recipient = redelivery.newRecipient(TcpReplySocket.of(channel));
         var library = isCelery()
                 ? LibraryQueue.CELERY
                 : LibraryQueue.of(call.keys(), PopForm.of(call.signature(), request.queueRole()));
@@ -199,7 +206,8 @@ final class ConnectionPops {
             return script.asWrite(List.of());
         boolean isPop = isPoppingScript(request);
         if (isPop && dismissesPop.getAsBoolean()) return null;
-        if (scriptRecipient == null) scriptRecipient = redelivery.newRecipient();
+        if (scriptRecipient == null)
+            scriptRecipient = redelivery.newRecipient(TcpReplySocket.of(channel));
         var delivery = scriptRecipient.begin(script.maySchedule() ? Risk.IF_SCHEDULER : Risk.NONE);
         if (delivery == null) {
             if (isPop) redelivery.onOverLimit();
@@ -324,18 +332,37 @@ final class ConnectionPops {
         if (written.isEmpty()) return context.writeAndFlush(replies);
         var sending = List.copyOf(written);
         written.clear();
-        return ClientSocket.of(context.channel()).send(context, replies, write -> sending
-                .forEach(write.isSuccess() ? TrackedPop::sent : TrackedPop::abandon));
+        sending.forEach(TrackedPop::sending);
+        return ClientSocket.of(channel).send(context, replies, write -> {
+            long endBytes = TcpReplySocket.of(channel).writtenBytes();
+            sending.forEach(write.isSuccess() ? pop -> pop.sent(endBytes) : TrackedPop::abandon);
+        });
     }
 
-    /// A client that has closed its sending side looks the same as one that has died.
-    void onClientGone() {
-        if (recipient != null) recipient.close();
-        if (scriptRecipient != null) scriptRecipient.close();
+    /// Whether the socket must stay open, so that TCP can still acknowledge a job.
+    boolean delaysClose() {
+        boolean delays = (recipient != null && recipient.awaitsAcknowledgement())
+                || (scriptRecipient != null && scriptRecipient.awaitsAcknowledgement());
+        if (delays) checkAgainSoon();
+        return delays;
+    }
+
+    /// Called every second while a command blocks. A rebooted machine would answer a job with a
+    /// reset, which also follows a reply that was read. So a probe must find that machine first.
+    void onWaiting() {
+        if (isProbed || !isWorker()) return;
+        isProbed = true;
+        ClientSocket.of(channel).probeEachSecond();
+    }
+
+    void onInputEnd() {
+        if (recipient != null) recipient.onInputEnd();
+        if (scriptRecipient != null) scriptRecipient.onInputEnd();
     }
 
     void onClosed() {
-        onClientGone();
+        if (recipient != null) recipient.close();
+        if (scriptRecipient != null) scriptRecipient.close();
         running.values().forEach(pop -> pop.delivery.abandon());
         running.clear();
         written.forEach(TrackedPop::abandon);

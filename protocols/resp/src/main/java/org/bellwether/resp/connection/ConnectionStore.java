@@ -56,6 +56,8 @@ final class ConnectionStore implements RequestOrder.Host {
     /// connection has only read this node's tables since.
     private long confirmedRequests;
     private long repliedNanos;
+    /// Whether the client has ended its input right after its requests.
+    private boolean hasEndedAtOnce;
 
     ConnectionStore(ConnectionParts parts) {
         this.server = parts.server();
@@ -188,6 +190,11 @@ final class ConnectionStore implements RequestOrder.Host {
             }
 
             @Override
+            public boolean hasGivenUp() {
+                return ConnectionStore.this.hasGivenUp();
+            }
+
+            @Override
             public void onExecuted(int step, long nanos) {
                 done.onExecuted(step, nanos);
             }
@@ -269,6 +276,25 @@ final class ConnectionStore implements RequestOrder.Host {
     boolean keepsItsPlace(StartedRequest request) {
         return hasOnePlainWrite && !writes.isHeld() && request.step() instanceof WriteStep step
                 && step.runsByItself();
+    }
+
+    /// Called when the client has closed its side, or has reset the connection. One that times out
+    /// has been silent, unless it shares the connection among its threads.
+    ///
+    /// @param oldest the first request without a reply
+    void onInputEnd(@Nullable ReceivedRequest oldest) {
+        if (writes.hasInputEnded()) return;
+        long waitedNanos = oldest == null
+                ? 0
+                : server.nowNanos() - Math.max(oldest.arrivedNanos(), repliedNanos);
+        hasEndedAtOnce = parts.input().silentNanos() <= GracefulClose.QUIET.toNanos()
+                && waitedNanos <= HALF_CLOSED_NANOS_MAX;
+        writes.onInputEnd();
+    }
+
+    /// See [PatientCaller#hasGivenUp].
+    boolean hasGivenUp() {
+        return writes.hasInputEnded() && !hasEndedAtOnce;
     }
 
     /// See [PatientCaller#isCancelled]. As in Redis, a client may send a write and leave.

@@ -57,6 +57,13 @@ final class PendingRequests {
 
     // Waiting requests.
 
+    /// Returns the first request without a reply, whether it has started or not.
+    @Nullable
+    ReceivedRequest oldest() {
+        var first = first();
+        return first == null ? firstWaiting() : first.parsed();
+    }
+
     boolean hasWaiting() {
         return !waiting.isEmpty();
     }

@@ -135,7 +135,8 @@ final class ReplySender {
 
     /// Sends the written replies, and closes the connection after the last one.
     void send() {
-        boolean isLast = parts.life().isEnding() && pending.isEmpty();
+        boolean isLast = parts.life().isEnding() && pending.isEmpty()
+                && !parts.pops().delaysClose();
         var ctx = parts.output().context();
         if (isLast && finalError != null) {
             out.error(finalError);

@@ -56,7 +56,7 @@ final class RespConnection implements SessionConnection {
                 new ClientWrites(port.writes, turn::request), quota,
                 new RequestMemory(server, this, quota),
                 new AdmissionShare(port.admission),
-                new ConnectionPops(server, life, turn, this::dismissPop), turn);
+                new ConnectionPops(server, life, context.channel(), turn, this::dismissPop), turn);
         this.store = new ConnectionStore(parts);
         this.pending = new PendingRequests(store);
         this.blocking = new ConnectionWait(parts, pending);
@@ -191,6 +191,7 @@ final class RespConnection implements SessionConnection {
     /// @param idleTimeout zero for none
     void onSecond(long nowNanos, Duration idleTimeout) {
         var input = parts.input();
+        if (blocking.isBlocked()) parts.pops().onWaiting();
         if (blocking.isBlocked() && !input.isReading()) activate();
         if (life.state() == Lifecycle.State.DISMISSED && pending.isEmpty() && input.isReading()
                 && input.silentNanos() > GracefulClose.QUIET.toNanos())
@@ -209,9 +210,9 @@ final class RespConnection implements SessionConnection {
     /// Called when the client has closed its side. It may still read the pending replies.
     void onInputEnd() {
         batched.leave();
-        parts.writes().onInputEnd();
+        store.onInputEnd(pending.oldest());
         blocking.end();
-        parts.pops().onClientGone();
+        parts.pops().onInputEnd();
         if (parts.input().gracefulClose().onInputEnd(channel())) return;
         drainIfComplete();
         activate();
@@ -228,7 +229,7 @@ final class RespConnection implements SessionConnection {
     /// @return whether the connection must stay for them, and calls [#onClosed] itself
     boolean onSocketLost() {
         if (!life.hasSocket()) return life.isOrphaned();
-        parts.writes().onInputEnd();
+        store.onInputEnd(pending.oldest());
         startLastRequests();
         if (!abandoned.hasHeldNext()) return false;
         life.orphan();

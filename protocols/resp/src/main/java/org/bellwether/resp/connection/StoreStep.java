@@ -95,6 +95,11 @@ abstract sealed class StoreStep implements OrderedRequest, ReadCaller, PatientCa
     }
 
     @Override
+    public final boolean hasGivenUp() {
+        return store.hasGivenUp();
+    }
+
+    @Override
     public final void onExecuted(int step, long nanos) {
         addExecutionTime(nanos);
     }

@@ -33,7 +33,7 @@
 ///
 /// [ConnectionPops] holds a pop from its start. It reports the pop as sent when the socket has
 /// taken the reply, and abandons it on every other path. The package `node.redelivery` does the
-/// rest. Without redelivery, a pop that has not run is dropped when its client leaves
+/// rest, with [TcpReplySocket]. Without redelivery, a pop that has not run is dropped when its client leaves
 /// ([ConnectionStore#drops]).
 ///
 /// ## What releases permits and memory

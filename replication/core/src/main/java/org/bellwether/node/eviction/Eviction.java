@@ -181,11 +181,12 @@ public final class Eviction {
         return stalledTicks < stalledTicksMax ? Admission.NONE_YET : Admission.NO_GROWTH;
     }
 
-    /// The history has a limit of its own, and grows by each eviction.
-    private long storedBytes(LogEnd log) {
+    /// Returns the size of the data at the end of the log; -1 until it is counted. The history has
+    /// a limit of its own, and grows by each eviction.
+    public long storedBytes(LogEnd log) {
         var totals = census.totals();
         return totals == null
-                ? 0
+                ? -1
                 : log.rowBytes(totals.bytesWithoutUploads())
                         - log.layers().catalog().histories().bytes();
     }

@@ -98,6 +98,11 @@ public final class FailureWatch {
         return nanos < ownCalmFromNanos;
     }
 
+    /// After a pause, the events of sockets come before the tick that notices it.
+    boolean isAfterUnnoticedPause(long loopNanos) {
+        return context.pauses().sinceTickNanos(loopNanos) >= SILENCE_NANOS;
+    }
+
     long ownFailureStartNanos() {
         return ownFailureStartNanos;
     }

@@ -26,8 +26,10 @@ public final class PopDelivery implements TrackedPop {
     private final Redelivery owner;
     private PopTracker.Risk risk;
     private State state = State.RUNNING;
-    /// By [FailureWatch#nowNanos].
+    /// By [FailureWatch#nowNanos]. While the socket has taken only a part, when that began.
     long sentNanos;
+    /// See [#sent].
+    long endBytes = Long.MAX_VALUE;
     private long tag = CeleryMessages.NO_TAG;
     private int bytes;
     private final long beganNanos;
@@ -41,11 +43,13 @@ public final class PopDelivery implements TrackedPop {
 
     /// ```
     /// RUNNING  → SENT                 the socket has taken the reply
-    /// SENT     → IN_DOUBT             after 3 s, if the pop is at risk
-    /// SENT, IN_DOUBT → CONFIRMING     at the next pop; or after 3 s, or 30 s in doubt
+    /// SENT     → IN_DOUBT             after 3 s, if the pop is at risk or not acknowledged
+    /// SENT, IN_DOUBT → CONFIRMING     at the next pop; or once acknowledged: at once if that is
+    ///                                 enough, else after 3 s, or 30 s in doubt
     /// CONFIRMING → CONFIRMED          the confirmation is committed
     /// RUNNING  → GIVEN_UP             it took nothing, or its reply cannot be sent
-    /// SENT, IN_DOUBT → GIVEN_UP       the connection has closed, and the pop is at risk or was late
+    /// SENT, IN_DOUBT → GIVEN_UP       the reply is missed; or the connection has closed, and the
+    ///                                 pop is at risk or was late
     /// ```
     enum State {
         RUNNING, SENT, IN_DOUBT, CONFIRMING, CONFIRMED, GIVEN_UP;
@@ -101,7 +105,23 @@ public final class PopDelivery implements TrackedPop {
     boolean isAtRisk() {
         if (isUnrecordedAfterStop()) return true;
         if (!owner.failures().hasFailureAround(sentNanos)) return false;
-        return recipient.mayBeCutAround(sentNanos) || switch (risk) {
+        return recipient.mayBeCutAround(sentNanos) || needsFurtherRequests();
+    }
+
+    /// Whether the job is safe once the client's machine has acknowledged the reply. After a failure
+    /// of this node, that may have been a proxy, which has cut the client off.
+    boolean isSafeOnArrival() {
+        return !mayHaveBeenTooLate() && !recipient.mayBeCutAround(sentNanos)
+                && !owner.failures().isAfterUnnoticedPause(owner.loopNanos())
+                && !needsFurtherRequests();
+    }
+
+    boolean awaitsAcknowledgement() {
+        return recipient.replies.awaits(this);
+    }
+
+    boolean needsFurtherRequests() {
+        return switch (risk) {
             case NONE -> false;
             case DROPS_JOBS -> true;
             case IF_SCHEDULER -> !owner.machine().isPopOfLists(id);
@@ -151,7 +171,13 @@ public final class PopDelivery implements TrackedPop {
     }
 
     @Override
-    public void sent() {
+    public void sending() {
+        owner.sending(this);
+    }
+
+    @Override
+    public void sent(long replyEndBytes) {
+        endBytes = replyEndBytes;
         requestsBeforeReply = recipient.requests();
         owner.sent(this);
     }

@@ -3,12 +3,14 @@ package org.bellwether.node.redelivery;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.ReplySocket;
 import org.jspecify.annotations.Nullable;
 
 /// One connection that pops from queues with redelivery. Used on the loop only.
 public final class Recipient implements PopTracker.PoppingClient {
     /// Sent and not decided; oldest first.
     final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
+    final ReplyWatch replies;
     private final Redelivery owner;
     boolean isClosed;
     private boolean pipelines;
@@ -16,21 +18,22 @@ public final class Recipient implements PopTracker.PoppingClient {
     private long pops;
     private long requests;
 
-    Recipient(Redelivery owner) {
+    Recipient(Redelivery owner, ReplySocket socket) {
+        this.replies = new ReplyWatch(owner, socket);
         this.openedNanos = owner.failures().nowNanos();
         this.owner = owner;
     }
 
     /// A pop shows that the client has read the reply before it, unless it pipelines its pops.
-    /// Those wait for the timer, as long as the node has room for them.
     @Override
     public void onNextPop(boolean overlaps) {
         pipelines |= overlaps;
+        if (!pipelines && !sent.isEmpty()) owner.confirm(sent.getFirst());
         // Their timer has run out, and a client that still pops has survived the failure.
         while (pipelines && !sent.isEmpty()
-                && sent.getFirst().state() == PopDelivery.State.IN_DOUBT)
+                && sent.getFirst().state() == PopDelivery.State.IN_DOUBT
+                && !replies.awaits(sent.getFirst()))
             owner.confirm(sent.getFirst());
-        if (!sent.isEmpty() && (!pipelines || owner.isHalfFull())) owner.confirm(sent.getFirst());
     }
 
     @Override
@@ -57,7 +60,24 @@ public final class Recipient implements PopTracker.PoppingClient {
     }
 
     @Override
+    public boolean awaitsAcknowledgement() {
+        replies.check();
+        return !replies.isIdle();
+    }
+
+    @Override
+    public void onInputEnd() {
+        replies.onInputEnd();
+        onGone();
+    }
+
+    @Override
     public void close() {
+        replies.onClosed();
+        onGone();
+    }
+
+    private void onGone() {
         if (isClosed) return;
         isClosed = true;
         owner.closed(this);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
@@ -23,6 +24,7 @@ import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.PopTracker;
 import org.bellwether.jobs.QueueRole;
 import org.bellwether.jobs.RedeliveryScope;
+import org.bellwether.jobs.ReplySocket;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.rows.KeptTotals;
@@ -66,6 +68,8 @@ public final class Redelivery implements PopTracker {
     private final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
     private final SequencedSet<PopDelivery> inDoubt = new LinkedHashSet<>();
     private final Deque<PopDelivery> toConfirm = new ArrayDeque<>();
+    /// Has each watch that awaits a reply, and others until the next tick.
+    private final Set<ReplyWatch> watches = new LinkedHashSet<>();
     private RedeliveryScope queues = RedeliveryScope.NONE;
     private KeptTotals kept = KeptTotals.NONE;
     private long keptBytesMax = Limits.KEPT_BYTES_MAX;
@@ -142,8 +146,8 @@ public final class Redelivery implements PopTracker {
     }
 
     @Override
-    public Recipient newRecipient() {
-        return new Recipient(this);
+    public Recipient newRecipient(ReplySocket socket) {
+        return new Recipient(this, socket);
     }
 
     @Override
@@ -166,7 +170,8 @@ public final class Redelivery implements PopTracker {
     }
 
     private void onRecorded(PopDelivery pop) {
-        if (pop.state() == State.IN_DOUBT && !pop.isAtRisk()) confirm(pop);
+        if (pop.state() == State.IN_DOUBT && !pop.isAtRisk() && !pop.awaitsAcknowledgement())
+            confirm(pop);
     }
 
     @Override
@@ -199,16 +204,18 @@ public final class Redelivery implements PopTracker {
                 pauses.sinceTickNanos(loopNanos()));
     }
 
-    boolean isHalfFull() {
-        return known.size() >= Limits.KEPT_POPS_MAX / 2 || kept.bytes() >= keptBytesMax / 2;
-    }
-
     InvariantChecks checks() {
         return parts.context().checks();
     }
 
     Machine machine() {
         return parts.machine();
+    }
+
+    void sending(PopDelivery pop) {
+        pop.sentNanos = failures.nowNanos();
+        pop.recipient.replies.add(pop);
+        watches.add(pop.recipient.replies);
     }
 
     void sent(PopDelivery pop) {
@@ -218,9 +225,24 @@ public final class Redelivery implements PopTracker {
         pop.recipient.sent.add(pop);
     }
 
+    void onAcknowledged(PopDelivery pop) {
+        if (pop.state() == State.SENT) {
+            if (pop.isSafeOnArrival()) confirm(pop);
+        } else if (pop.recipient.isClosed) {
+            decideClosed(pop, pop.isAtRisk());
+        } else if (!pop.isAtRisk()) {
+            confirm(pop);
+        }
+    }
+
+    void onMissed(PopDelivery pop) {
+        returnSent(pop, ReturnCause.REPLY_MISSED);
+    }
+
     void closed(Recipient recipient) {
         for (var pop : List.copyOf(recipient.sent))
-            if (pop.state() == State.IN_DOUBT) decideClosed(pop, true);
+            if (pop.state() == State.IN_DOUBT && !pop.awaitsAcknowledgement())
+                decideClosed(pop, true);
     }
 
     void confirm(PopDelivery pop) {
@@ -242,21 +264,31 @@ public final class Redelivery implements PopTracker {
     private void stopTimer(PopDelivery pop) {
         if (!sent.remove(pop)) inDoubt.remove(pop);
         pop.recipient.sent.remove(pop);
+        pop.recipient.replies.remove(pop);
     }
 
     private void decide(PopDelivery pop) {
-        if (pop.recipient.isClosed) {
+        if (pop.recipient.isClosed && !pop.awaitsAcknowledgement()) {
             decideClosed(pop, pop.isAtRisk());
-        } else if (pop.isAtRisk()) {
+        } else if (pop.awaitsAcknowledgement() || pop.isAtRisk()) {
             pop.moveTo(State.IN_DOUBT);
             sent.remove(pop);
             inDoubt.add(pop);
-            log.debug("redelivery: pop {} stays unconfirmed, because a node failed or stopped"
-                    + " around its reply; its jobs return if its client disconnects",
-                    pop.id.number());
+            log.debug("redelivery: pop {} stays unconfirmed, because {}; its jobs return if its"
+                    + " client disconnects", pop.id.number(),
+                    pop.awaitsAcknowledgement()
+                            ? "its reply is not acknowledged"
+                            : "a node failed or stopped around its reply");
         } else {
             confirm(pop);
         }
+    }
+
+    private void endDoubt(PopDelivery pop) {
+        if (pop.awaitsAcknowledgement())
+            pop.recipient.replies.reset();
+        else
+            confirm(pop);
     }
 
     private void decideClosed(PopDelivery pop, boolean isAtRisk) {
@@ -305,6 +337,19 @@ public final class Redelivery implements PopTracker {
         return stops;
     }
 
+    /// Tells all nodes that this leader refuses a write with which a worker may secure its job.
+    public void announceRefusal() {
+        if (parts.machine().catalog().kept().pops() == 0) return;
+        parts.tellPeers(new PeerMessage.WorkerRefused());
+        onWorkerRefused();
+    }
+
+    /// Any client that needs such writes may drop its job, and then pop the next one.
+    public void onWorkerRefused() {
+        Stream.concat(inDoubt.stream(), sent.stream()).filter(PopDelivery::needsFurtherRequests)
+                .toList().forEach(pop -> returnSent(pop, ReturnCause.NO_SPACE));
+    }
+
     public void start() {
         parts.machine().followSettings(settings -> {
             queues = RedeliveryScope.of(settings);
@@ -322,10 +367,12 @@ public final class Redelivery implements PopTracker {
         stops.onTick(raft, this::hasTimelyUnconfirmed);
         boolean isDeparting = isStopping || isLeaving;
         if (!isDeparting && !stops.endsQuorum()) lastUnhurriedNanos = now;
+        watches.removeIf(ReplyWatch::isIdle);
+        List.copyOf(watches).forEach(watch -> watch.onTick(now));
         while (!sent.isEmpty() && isDue(sent.getFirst(), isDeparting))
             decide(sent.getFirst());
         while (!inDoubt.isEmpty() && now - inDoubt.getFirst().sentNanos >= DOUBT_NANOS)
-            confirm(inDoubt.getFirst());
+            endDoubt(inDoubt.getFirst());
         writeDueConfirmations();
         areConfirmationsDue = now - lastBatchNanos >= BATCH_NANOS;
         sweep.onTick(raft);
@@ -340,13 +387,15 @@ public final class Redelivery implements PopTracker {
     private boolean isDue(PopDelivery pop, boolean isDeparting) {
         long age = failures.nowNanos() - pop.sentNanos;
         if (age >= CONFIRM_NANOS) return true;
+        if (age < ReplyWatch.OVERDUE_NANOS && pop.awaitsAcknowledgement()) return false;
         boolean isUrgent = isDeparting || (stops.endsQuorum() && age >= LAST_CONFIRM_NANOS);
         return isUrgent && failures.knowsFailuresUntil(Math.max(pop.sentNanos, lastUnhurriedNanos));
     }
 
     /// Returns whether pops wait for a timer, or the cluster is about to stop.
     public boolean needsTicks() {
-        return !sent.isEmpty() || !toConfirm.isEmpty() || kept.pops() > 0 || stops.endsQuorum();
+        return !sent.isEmpty() || !watches.isEmpty() || !toConfirm.isEmpty() || kept.pops() > 0
+                || stops.endsQuorum();
     }
 
     public void onHeartbeat() {

@@ -6,6 +6,7 @@
 /// | Decide whether a pop is covered | `RedeliveryScope`, `LibraryQueue` | `fields` |
 /// | Give it an ID, and report its reply | `ConnectionPops` | `resp` |
 /// | Keep its elements | `machine.redelivery` | `machine` |
+/// | Ask TCP whether the reply has arrived | [ReplyWatch] | this package |
 /// | Confirm it, or give it up | [Redelivery], [PopDelivery] | this package |
 /// | Return it, and say so | [OrphanSweep], [ReturnReports] | this package |
 ///
@@ -14,8 +15,10 @@
 /// 1. **A pop and its hidden copy are one write.** So after any failure, an element is in its queue
 ///    or is kept, unless it was confirmed.
 /// 2. **Only the client's node confirms,** and only after the socket has taken the reply. It needs
-///    a sign that the client has the job: its next pop, or some seconds without a failure.
-///    After a planned stop, Celery must also [have recorded it][JobRecords].
+///    a sign that the client has the job: its next pop, or TCP's acknowledgement. A client that
+///    needs further requests must also outlast some seconds without a failure, and without a
+///    refusal for lack of space (`JobReserve`). After a planned stop, Celery must also
+///    [have recorded it][JobRecords].
 /// 3. **Every other kept pop returns.** A node holds its open pops only in memory, and returns each
 ///    stored pop of its ID that it does not hold. So to give a pop up, it forgets it, as a crash
 ///    does. The leader returns the pops of nodes that cannot do that.

@@ -87,6 +87,10 @@ public class PendingCall {
         if (reply instanceof PatientCaller caller) caller.onExecuted(step, nanos);
     }
 
+    public final @Nullable PatientCaller patientCaller() {
+        return reply instanceof PatientCaller caller ? caller : null;
+    }
+
     /// Returns the caller if it gives details about its read.
     public final @Nullable ReadCaller readCaller() {
         return reply instanceof ReadCaller caller ? caller : null;

@@ -21,6 +21,8 @@ public final class PendingWrite extends PendingCall {
     public final Addressee addressee;
     /// Rises in the order in which writes arrive at this node.
     public long arrival;
+    /// When it reached the queue of this node as the leader.
+    public long queuedNanos;
     /// Whether it has proved too slow for the leader's loop.
     public boolean isSlow;
     /// Whether the leader is reading its rows from a slow disk.
@@ -51,6 +53,7 @@ public final class PendingWrite extends PendingCall {
         this.ack = first.ack;
         this.addressee = first.addressee;
         this.arrival = first.arrival;
+        this.queuedNanos = first.queuedNanos;
         this.isRepeat = first.isRepeat || wasInDoubt;
     }
 

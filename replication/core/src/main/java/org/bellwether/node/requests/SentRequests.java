@@ -117,6 +117,12 @@ public final class SentRequests {
         }
     }
 
+    /// Returns the places of such writes in a forward; none if no caller waits for it.
+    public List<Integer> indexesIn(long forwardId, Predicate<PendingWrite> which) {
+        var forward = forwards.get(forwardId);
+        return forward == null ? List.of() : forward.indexesOf(which);
+    }
+
     /// Returns an ID before which all forwards have their outcomes.
     public long oldestUnanswered() {
         return forwards.isEmpty() ? lastId : forwards.firstEntry().getKey();

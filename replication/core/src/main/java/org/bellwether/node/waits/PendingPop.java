@@ -35,6 +35,8 @@ final class PendingPop extends PendingWait {
     boolean isChecked;
     /// Whether it has found nothing then.
     boolean foundNothing;
+    /// Whether the leader has withheld the element of its last acceptance.
+    boolean isWithheld;
     /// Whether the caller has ended the wait.
     boolean isEnding;
 
@@ -52,7 +54,14 @@ final class PendingPop extends PendingWait {
         if (waitsSinceNanos == null) waitsSinceNanos = nowNanos();
     }
 
+    void onWithheld() {
+        acceptance = null;
+        isWithheld = true;
+        waitsSinceNanos = nowNanos();
+    }
+
     void onAccepted(RequestId.BlockedPop id) {
+        isWithheld = false;
         acceptance = id;
         long waited = waitsSinceNanos == null ? 0 : nowNanos() - waitsSinceNanos;
         delayedSinceNanos = waited >= LONG_WAIT_NANOS ? nowNanos() : delayedSinceNanos + waited;
@@ -77,12 +86,14 @@ final class PendingPop extends PendingWait {
     @Override
     public boolean isBlocked() {
         return !isAnswered()
-                && (place != null && isChecked || !hasAccepted() && !owner.hasLeader());
+                && (isWithheld || place != null && isChecked
+                        || !hasAccepted() && !owner.hasLeader());
     }
 
     @Override
     boolean mayReplyEmpty() {
-        return !hasAccepted() && isChecked && (foundNothing || !owner.hasSupply(call));
+        return isWithheld
+                || !hasAccepted() && isChecked && (foundNothing || !owner.hasSupply(call));
     }
 
     @Override

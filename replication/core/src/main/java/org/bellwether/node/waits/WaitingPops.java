@@ -11,6 +11,7 @@ import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.writes.SpaceCheck;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.transport.PeerMessage;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// leader, and can enter the queues of the next one.
 final class WaitingPops {
     private static final Duration EARLY_ACCEPTANCE_TIME = Duration.ofSeconds(1);
+    private static final Duration WITHHELD_RETRY = Duration.ofMillis(250);
 
     private final WaitParts parts;
     private final WaitRegistry registry;
@@ -282,9 +284,24 @@ final class WaitingPops {
                 follow(session.leader);
             resume(pop);
             turn.schedule();
+        } else if (outcome.equals(SpaceCheck.WITHHELD)) {
+            enterAgainLater(pop);
         } else {
             pop.answer(outcome);
         }
+    }
+
+    /// The leader has no space for the records of a job, so the call waits as on an empty queue.
+    private void enterAgainLater(PendingPop pop) {
+        parts.sent().removeAcceptance(pop.id);
+        pop.onWithheld();
+        if (pop.isEnding) pop.answerEmpty();
+        turn.schedule();
+        parts.loop().schedule(WITHHELD_RETRY, () -> {
+            if (pop.isAnswered() || !pop.isWithheld) return;
+            resume(pop);
+            turn.schedule();
+        });
     }
 
     /// Lets a call that has taken nothing continue to wait.
@@ -308,7 +325,8 @@ final class WaitingPops {
         long enteringSum = 0;
         for (var pop : pops.values()) {
             boolean hasEntered = current.equals(pop.session);
-            parts.checks().expect(hasEntered || pop.hasAccepted() || current.unsent.contains(pop),
+            parts.checks().expect(hasEntered || pop.hasAccepted() || pop.isWithheld
+                    || current.unsent.contains(pop),
                     "a blocking pop is neither unsent, entered nor accepted");
             if (hasEntered && pop.isEntering) enteringSum += pop.heldBytes;
         }

@@ -42,8 +42,11 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
         var accepted = new ArrayList<PendingWrite>();
         var taken = new ArrayList<>(stages.inbox.takeStops());
         taken.addAll(stages.forwarded.take(raft.membership().members().size()));
+        long nowNanos = parts.loop().nanoTime();
         for (var write : taken) {
-            if (write.dropIfUnwanted(parts.loop())) continue;
+            if (write.dropIfUnwanted(parts.loop())
+                    || stages.clients.dropIfAbandoned(write, nowNanos))
+                continue;
             var refusal = refusalToForward(write.command);
             // The first release cannot read an upgrade.
             if (!write.addressee.allowsForwarding(parts.limits().forwardHopsMax())
@@ -55,8 +58,7 @@ record FollowerWrites(WriteParts parts, WriteStages stages) implements WriteRole
                 accepted.add(write);
             }
         }
-        stages.forwarded.forward(raft, accepted, parts.loop().nanoTime(),
-                parts.machine().version());
+        stages.forwarded.forward(raft, accepted, nowNanos, parts.machine().version());
         if (!taken.isEmpty() && !stages.inbox.isEmpty()) parts.context().scheduleTurn();
     }
 

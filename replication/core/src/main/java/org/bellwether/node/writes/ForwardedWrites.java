@@ -3,10 +3,10 @@ package org.bellwether.node.writes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.InvariantChecks;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.PendingWrite;
@@ -25,7 +25,8 @@ final class ForwardedWrites {
 
     private final Limits limits;
     private final WriteOrder order;
-    private final BiConsumer<NodeId, PeerMessage> send;
+    private final NodeContext context;
+    private final ClientPresence clients;
     private final SentRequests sent;
     private final Inbox inbox;
     /// Changes of the membership and transfers of leadership are not counted, because they may end
@@ -33,13 +34,13 @@ final class ForwardedWrites {
     private int unansweredWrites;
     private long unansweredBytes;
 
-    ForwardedWrites(Limits limits, Inbox inbox, WriteOrder order, SentRequests sent,
-            BiConsumer<NodeId, PeerMessage> send) {
-        this.limits = limits;
+    ForwardedWrites(WriteParts parts, Inbox inbox, ClientPresence clients) {
+        this.limits = parts.limits();
         this.inbox = inbox;
-        this.order = order;
-        this.sent = sent;
-        this.send = send;
+        this.order = parts.order();
+        this.sent = parts.sent();
+        this.context = parts.context();
+        this.clients = clients;
     }
 
     long unansweredBytes() {
@@ -96,12 +97,14 @@ final class ForwardedWrites {
         var ack = writes.getFirst().ack;
         // The longest timeout counts. This node itself answers callers with a shorter one.
         long timeoutNanos = 0;
+        long absentNanos = 0;
         long bytes = 0;
         var commands = new ArrayList<byte[]>(writes.size());
         var callers = new ArrayList<Forward.Caller>(writes.size());
         for (var write : writes) {
             timeoutNanos = Math.max(timeoutNanos, write.deadlineNanos - nowNanos);
             timeoutNanos = Math.max(timeoutNanos, write.patienceNanos());
+            absentNanos = Math.max(absentNanos, clients.absentNanos(write));
             callers.add(new Forward.Caller(write.isPatient(), write.pipelineId()));
             commands.add(write.command.encoded());
             bytes += write.command.bytes;
@@ -115,13 +118,25 @@ final class ForwardedWrites {
                 version >= RulesVersion.V6 && changesTables
                         ? sent.oldestUnanswered()
                         : Forward.NO_RECEIPTS,
-                version >= RulesVersion.V8 && changesTables ? callers : List.of());
+                version >= RulesVersion.V8 && changesTables ? callers : List.of(),
+                version >= RulesVersion.V10 && changesTables
+                        ? context.now().elapsedMillis() - absentNanos / 1_000_000
+                        : Forward.UNSEEN);
         // Later writes must not wait for a transfer of leadership: its reply comes only after the
         // next leader has served them.
         var unanswered = new Unanswered(raft.term(), changesTables ? writes.size() : 0, bytes);
         sent.add(
                 new SentForward(message, new KnownLeader(leader, raft.term()), writes, unanswered));
-        send.accept(leader, message);
+        context.send(leader, message);
+    }
+
+    /// The leader repeats a question that gets no answer.
+    void answer(NodeId leader, PeerMessage.LateForward question) {
+        if (clients.isSettling()) return;
+        var wanted = sent.indexesIn(question.id(), write -> !write.isAnswered()
+                && !write.isCancelled(false) && clients.absentNanos(write) == 0);
+        context.send(leader,
+                new PeerMessage.WantedWrites(question.id(), question.askedNanos(), wanted));
     }
 
     void checkInvariants(InvariantChecks checks) {

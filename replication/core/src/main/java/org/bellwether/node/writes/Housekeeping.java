@@ -137,7 +137,8 @@ final class Housekeeping implements Eviction.LogEnd {
     private boolean makeRoom(boolean isTick) {
         if (!isOpen()) return false;
         var admission = parts.eviction().makeRoom(this, isTick);
-        space.setRefusesGrowth(admission == Eviction.Admission.NO_GROWTH);
+        space.setRefusesGrowth(admission == Eviction.Admission.NO_GROWTH,
+                () -> parts.eviction().storedBytes(this));
         holdsWritesBack = admission == Eviction.Admission.NONE_YET;
         return !holdsWritesBack;
     }

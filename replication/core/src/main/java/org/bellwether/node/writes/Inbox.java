@@ -229,6 +229,11 @@ public final class Inbox {
         }
     }
 
+    /// Called when this becomes the leader's queue.
+    void onLeading(long nowNanos) {
+        writes.forEach(write -> write.queuedNanos = nowNanos);
+    }
+
     void withdraw(Predicate<PendingWrite> which) {
         for (var write : writes)
             write.isWithdrawn |= which.test(write);

@@ -218,8 +218,7 @@ public final class LargeValueWrites {
             if (hasTime()) {
                 unanswered++;
                 store.get().write(finish, ack, timeLeft(),
-                        new LastStepCaller(patienceNanos(), pipelineId(), this::isCancelled,
-                                this::finished));
+                        new LastStepCaller(patientCaller(), this::finished));
             } else {
                 answer(store.get().node().leader() == null ? NO_LEADER : whyLate);
             }

@@ -50,6 +50,7 @@ final class LeaderWrites implements WriteRole {
         this.storage = parts.storage();
         this.inbox = stages.inbox;
         this.pace = new BatchPace(parts, stages);
+        inbox.onLeading(parts.loop().nanoTime());
         this.maker = parts.legacy().entryMaker(new LegacyWrites.LeaderParts(parts.state(),
                 parts.limits(), context, raft, inbox, stages.appended, parts.safeguards()), term);
     }
@@ -74,6 +75,7 @@ final class LeaderWrites implements WriteRole {
             write.answer(Inbox.LOST_WITH_LEADERSHIP);
             return;
         }
+        write.queuedNanos = parts.loop().nanoTime();
         inbox.add(write);
         leases.arrived(write);
         if (execution().isActive() && storage.isSlow()) loadRows(write);
@@ -122,10 +124,15 @@ final class LeaderWrites implements WriteRole {
     private void appendBatch() {
         boolean hasRoom = context.logHasRoom() && storage.hasRoom();
         var reserve = hasRoom ? null : new ReservedSpace(context);
-        if (reserve != null) reserve.filter(inbox);
+        if (reserve != null) {
+            reserve.filter(inbox, write -> maker instanceof WriteExecutor executor
+                    && executor.space.jobs.mayConcern(write));
+        }
         if (storage.isCongested()) {
             // The writes wait until the storage has caught up, which a full one cannot do.
-            if (storage.isFull()) inbox.answerAll(STORAGE_FULL);
+            if (!storage.isFull() || inbox.isEmpty()) return;
+            parts.onWorkerRefused().run();
+            inbox.answerAll(STORAGE_FULL);
         } else if (term.acceptsWrites(raft) && !term.pausesForLearner() && !pace.isFilling(raft)
                 && stages.appended.work() < Limits.APPENDED_WORK_BYTES) {
             boolean onlyForwarded = parts.order().holdsBack(raft.term());

@@ -82,6 +82,16 @@ final class ReadThenWrite implements PatientCaller {
     }
 
     @Override
+    public long inputEndedNanos() {
+        return request.reply instanceof PatientCaller caller ? caller.inputEndedNanos() : -1;
+    }
+
+    @Override
+    public boolean hasGivenUp() {
+        return request.reply instanceof PatientCaller caller && caller.hasGivenUp();
+    }
+
+    @Override
     public void accept(Outcome outcome) {
         if (Machine.largeValueBytes(outcome) > 0
                 && (!(request.reply instanceof WriteCaller caller) || caller.holdLaterWrites())) {
@@ -146,7 +156,7 @@ final class ReadThenWrite implements PatientCaller {
             request.reply.accept(new Outcome.Refused(new Refusal.ConditionFailed(current, at)));
             return;
         }
-        var caller = new LastStepCaller(patienceNanos(), pipelineId(), this::isCancelled,
+        var caller = new LastStepCaller(this,
                 outcome -> {
                     if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
                         read();

@@ -1,6 +1,7 @@
 package org.bellwether.node.writes;
 
 import java.util.ArrayDeque;
+import java.util.function.Predicate;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.log.LogStore;
@@ -27,10 +28,12 @@ public final class ReservedSpace {
 
     /// Refuses the waiting writes that cannot be admitted. Scripts stay, because only their effects
     /// tell what they do.
-    void filter(Inbox inbox) {
+    ///
+    /// @param isSpared tests for further writes that stay
+    void filter(Inbox inbox, Predicate<PendingWrite> isSpared) {
         var refusals = new ArrayDeque<Outcome>();
         var refused = inbox.take(write -> {
-            var refusal = write.command.isScript ? null : admit(write);
+            var refusal = write.command.isScript || isSpared.test(write) ? null : admit(write);
             return refusal != null && refusals.add(refusal);
         });
         for (var write : refused)

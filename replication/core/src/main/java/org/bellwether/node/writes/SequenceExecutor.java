@@ -92,6 +92,7 @@ final class SequenceExecutor {
             }
             if (step instanceof Command && outcome instanceof Outcome.Applied)
                 parts.queues().onWrite(entry);
+            if (entry.hasChanged()) space.jobs.onAccepted(entry.workerSigns());
             long nowNanos = parts.loop().nanoTime();
             write.onExecuted(outcomes.size(), nowNanos - lastNanos);
             lastNanos = nowNanos;

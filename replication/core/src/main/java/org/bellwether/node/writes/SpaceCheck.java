@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import java.util.function.LongSupplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
@@ -13,7 +14,10 @@ import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether the leader has the space for a write that it has just executed.
-final class SpaceCheck {
+public final class SpaceCheck {
+    /// A blocking pop with this outcome waits on, and a plain one gets an empty reply.
+    public static final Outcome WITHHELD = new Outcome.Refused(new Refusal.StorageFull(
+            "the leader has no space to record further jobs, so they stay in their queue"));
     private static final Outcome NO_MEMORY = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no memory for so large a write; deletes and reads still work"));
     private static final Outcome NO_OUTCOME = new Outcome.Refused(new Refusal.StorageFull(
@@ -24,23 +28,43 @@ final class SpaceCheck {
     static final Outcome NO_PIECES = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no space for so large a write; smaller deletes and reads still work"));
 
+    final JobReserve jobs;
     private final NodeContext context;
     private final RowStorage storage;
     private boolean refusesGrowth;
 
-    SpaceCheck(NodeContext context, RowStorage storage) {
-        this.context = context;
-        this.storage = storage;
+    SpaceCheck(WriteParts parts) {
+        this.jobs = new JobReserve(parts);
+        this.context = parts.context();
+        this.storage = parts.storage();
     }
 
     /// Sets whether the next entry begins above `maxmemory`, with nothing to evict.
-    void setRefusesGrowth(boolean refuses) {
+    ///
+    /// @param storedBytes see [JobReserve#update]
+    void setRefusesGrowth(boolean refuses, LongSupplier storedBytes) {
         refusesGrowth = refuses;
+        jobs.update(refuses || !hasRoom(), storedBytes);
+    }
+
+    /// Returns a new entry, prepared for these checks.
+    static OpenEntry prepared(OpenEntry entry, boolean isShort) {
+        if (isShort) entry.workerSigns().inspectSteps();
+        return entry;
     }
 
     /// Whether `maxmemory` forbids the entry's last write.
     boolean exceedsMaxmemory(OpenEntry entry) {
-        return refusesGrowth && entry.hasGrown();
+        return refusesGrowth && entry.hasGrown() && !isAdmittedWorker(entry);
+    }
+
+    private boolean isAdmittedWorker(OpenEntry entry) {
+        return jobs.admits(entry.workerSigns(), entry.bytes());
+    }
+
+    /// Whether the entry's last write has taken jobs that must stay in their queue.
+    boolean withholds(OpenEntry entry) {
+        return entry.hasChanged() && jobs.withholds(entry.workerSigns());
     }
 
     /// Whether any write is accepted. Otherwise the rest of the space is reserved for deletes.
@@ -70,8 +94,10 @@ final class SpaceCheck {
     /// @param hasRoom see [#hasRoom]
     @Nullable
     Outcome refusal(OpenEntry entry, PendingWrite write, boolean hasRoom, long receiptBytes) {
+        if (withholds(entry)) return WITHHELD;
         if (!hasRoom) {
-            if (entry.hasChanged() && !entry.hasOnlyRemoved()) return ReservedSpace.NO_DATA;
+            if (entry.hasChanged() && !entry.hasOnlyRemoved() && !isAdmittedWorker(entry))
+                return ReservedSpace.NO_DATA;
             if (entry.needsPieces() && (storage.isFull() || !fitsIntoLog(entry.bytes())))
                 return NO_PIECES;
             if ((entry.isNeeded() || write.ack != Ack.QUORUM)

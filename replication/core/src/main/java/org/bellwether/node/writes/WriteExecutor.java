@@ -100,7 +100,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         this.checks = parts.checks();
         this.thisLeader = Addressee.leaderOf(raft.term());
         this.log = new LayeredLog(parts, raft);
-        this.space = new SpaceCheck(context, storage);
+        this.space = new SpaceCheck(parts);
         this.receipts = new ReceiptWriter(parts.limits());
         this.sequences = new SequenceExecutor(parts, stages.appended, space,
                 receipts.outcomeBytesMax());
@@ -173,9 +173,10 @@ final class WriteExecutor implements EntryMaker, Execution {
     /// Fills one entry with these writes and further ones, and returns whether any has joined it.
     private boolean executeOnLoop(Deque<PendingWrite> taken, boolean onlyForwarded, long began) {
         var executed = new ExecutedWrites();
-        var entry = openOnLoop(term.stamp(), parts.slicing().budget(loop));
-        entry.noteKeysIn(machine.usedKeys());
         boolean hasRoom = space.hasRoom();
+        var entry = SpaceCheck.prepared(openOnLoop(term.stamp(), parts.slicing().budget(loop)),
+                space.jobs.isShort() || !hasRoom);
+        entry.noteKeysIn(machine.usedKeys());
         boolean isOver = false;
         long lastNanos = loop.nanoTime();
         while (!taken.isEmpty() && perform(entry, taken.getFirst(), executed, hasRoom)) {
@@ -253,7 +254,8 @@ final class WriteExecutor implements EntryMaker, Execution {
     private boolean dropIfUnwanted(PendingWrite write) {
         checks.require(!write.isBoundToTerm() || write.addressee.equals(thisLeader),
                 "a write for the leader of another term was about to run");
-        return leases.refuseIfEarly(write) || write.dropIfUnwanted(loop);
+        return leases.refuseIfEarly(write) || write.dropIfUnwanted(loop)
+                || stages.clients.dropIfAbandoned(write, write.queuedNanos);
     }
 
     OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
@@ -287,6 +289,11 @@ final class WriteExecutor implements EntryMaker, Execution {
             write.isSlow = true;
             return false;
         }
+        var nothing = space.withholds(entry) ? EmptyPops.resultOf(command, machine.calls()) : null;
+        if (nothing != null) {
+            entry.takeBack();
+            outcome = new Outcome.Applied(nothing, entry.revision());
+        }
         // The earlier writes of the entry may have freed space, or raised the limit.
         if (mustWaitForMemory(entry, executed)
                 || !executed.isEmpty() && space.exceedsMaxmemory(entry)) {
@@ -314,11 +321,15 @@ final class WriteExecutor implements EntryMaker, Execution {
         var noSpace = space.refusal(entry, write, hasRoom,
                 executed.receiptBytes() + receiptBytes);
         if (noSpace != null) {
-            if (executed.isEmpty()) receipts.keepRefusal(write, noSpace);
+            space.jobs.onRefused(entry.workerSigns());
+            boolean waitsOn = write.id instanceof RequestId.BlockedPop
+                    && noSpace.equals(SpaceCheck.WITHHELD);
+            if (executed.isEmpty() && !waitsOn) receipts.keepRefusal(write, noSpace);
             write.answer(noSpace);
             return false;
         }
         if (outcome instanceof Outcome.Applied) parts.queues().onWrite(entry);
+        if (entry.hasChanged()) space.jobs.onAccepted(entry.workerSigns());
         if (write.id instanceof RequestId.BlockedPop pop && entry.hasChanged())
             parts.waits().get().onPopped(pop);
         // Such a refusal would count as accepted if it waited for its entry.
@@ -406,8 +417,10 @@ final class WriteExecutor implements EntryMaker, Execution {
     private void startThread(OffLoopWrite slow) {
         if (!slow.memory.mayStart(loop.nanoTime())) return;
         moveTo(new Running(slow));
-        slow.start(machine.open(log.layers(), term.stamp(), limits(), slow),
-                machine.calls(), context, loop.nanoTime());
+        var open = machine.open(log.layers(), term.stamp(), limits(), slow);
+        boolean isShort = space.jobs.isShort();
+        slow.start(() -> SpaceCheck.prepared(open.get(), isShort), machine.calls(), context,
+                loop.nanoTime());
         yieldLoop();
     }
 
@@ -462,6 +475,7 @@ final class WriteExecutor implements EntryMaker, Execution {
             finish(slow, done);
             yieldLoop();
         } else if (storage.isCongested() && storage.isFull()) {
+            parts.onWorkerRefused().run();
             stop(slow, LeaderWrites.STORAGE_FULL);
         }
     }
@@ -517,6 +531,7 @@ final class WriteExecutor implements EntryMaker, Execution {
                 // Only the last write is large. The earlier ones of the entry run again.
                 var last = entry.writes.isEmpty() ? null : entry.writes.removeLast();
                 putBack();
+                parts.onWorkerRefused().run();
                 if (last != null) last.answer(SpaceCheck.NO_PIECES);
                 break;
             }

@@ -20,11 +20,13 @@ import org.bellwether.storage.Storage;
 import org.bellwether.transport.Transport;
 
 /// The parts of the node with which the write path works.
+///
+/// @param onWorkerRefused runs before a write that may secure a job is refused for lack of space
 public record WriteParts(NodeSettings settings, Platform platform, LocalState state,
         Transport transport, WriteOrder order, NodeContext context, EventLog events,
         ClusterMonitor cluster, Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
         SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy, Eviction eviction,
-        QueueMonitor queues, Supplier<WaitingCalls> waits) {
+        QueueMonitor queues, Supplier<WaitingCalls> waits, Runnable onWorkerRefused) {
     Limits limits() {
         return settings.limits();
     }

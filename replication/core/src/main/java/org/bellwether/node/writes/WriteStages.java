@@ -9,11 +9,12 @@ final class WriteStages {
     final UnchangedWrites unchanged;
     final LeaderAckedWrites leaderAcked;
     final ForwardReplies replies;
+    final ClientPresence clients;
 
     WriteStages(WriteParts parts) {
         inbox = new Inbox(parts.limits(), parts.checks());
-        forwarded = new ForwardedWrites(parts.limits(), inbox, parts.order(), parts.sent(),
-                parts.context()::send);
+        clients = new ClientPresence(parts.context(), parts.loop());
+        forwarded = new ForwardedWrites(parts, inbox, clients);
         leaderAcked = new LeaderAckedWrites(parts.events());
         appended = new AppendedWrites(inbox, parts.unknown(), leaderAcked, parts.checks());
         unchanged = new UnchangedWrites(parts.context(), parts.storage(), parts.reads(),

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
@@ -50,6 +51,7 @@ public final class Writes {
     private final WriteStages stages;
     private final LeaseKeeper leases;
     private final MembershipRepair repair;
+    private final LateForwards late;
     private WriteRole role;
 
     public Writes(WriteParts parts) {
@@ -63,6 +65,7 @@ public final class Writes {
         this.leases = new LeaseKeeper(parts.settings().self(), context, machine, parts.safeguards(),
                 (end, answered) -> addOwn(end, timeoutMax, answered));
         this.repair = new MembershipRepair(parts, this);
+        this.late = new LateForwards(parts, this::addForwarded);
         this.role = new FollowerWrites(parts, stages);
     }
 
@@ -83,7 +86,7 @@ public final class Writes {
 
     /// Estimates the memory of the waiting and the executed writes.
     public long heapBytes() {
-        return stages.inbox.encodedBytes() + stages.forwarded.unansweredBytes()
+        return stages.inbox.encodedBytes() + stages.forwarded.unansweredBytes() + late.bytes()
                 + stages.executedBytes() + role.execution().state().pieceBytes();
     }
 
@@ -162,6 +165,21 @@ public final class Writes {
 
     /// Receives writes from a node that considers this one the leader.
     public void received(NodeId from, Forward forward) {
+        if (isOutdated(forward))
+            addForwarded(from, forward, _ -> true);
+        else
+            late.received(from, forward);
+    }
+
+    public void received(NodeId from, PeerMessage.LateForward question) {
+        stages.forwarded.answer(from, question);
+    }
+
+    public void received(NodeId from, PeerMessage.WantedWrites answer) {
+        late.received(from, answer);
+    }
+
+    private void addForwarded(NodeId from, Forward forward, IntPredicate isWanted) {
         // Before cluster version 8, a forward does not say which callers are patient. Its sender
         // enforces their timeouts, but `Ack.ALL` needs the reply that is sent at the deadline.
         boolean mayBePatient = forward.wantsReceipts() && forward.callers().isEmpty()
@@ -175,10 +193,16 @@ public final class Writes {
             var id = new RequestId.Forwarded(from, forward.id(), i, forward.wantsReceipts());
             var reply = stages.replies.callerOf(id, forward,
                     Duration.ofMillis(millis));
-            if (isOutdated)
-                reply.accept(new Outcome.NotLeader(null));
-            else
-                addForwarded(id, forward, deadline, reply);
+            if (isOutdated) reply.accept(new Outcome.NotLeader(null));
+            var command = isOutdated
+                    ? null
+                    : decode(forward.commands().get(i), forward.ack(), reply);
+            if (command == null) continue;
+            var write = new PendingWrite(id, command, forward.ack(), forward.addressee(), deadline,
+                    reply);
+            // It is dropped at its turn, so that earlier writes of its pipeline still run.
+            write.isWithdrawn = !isWanted.test(i);
+            role.enqueue(write);
         }
         context.scheduleTurn();
     }
@@ -193,27 +217,20 @@ public final class Writes {
 
     /// Checks the command again, since a command that no node can apply must never reach the log.
     /// The executor decodes and checks a large one later, off the loop.
-    private void addForwarded(RequestId.Forwarded id, Forward forward, long deadline,
-            Consumer<Outcome> reply) {
-        var encoded = forward.commands().get(id.index());
+    private @Nullable Write decode(byte[] encoded, Ack ack, Consumer<Outcome> refused) {
         if (role.execution().isActive() && encoded.length > WriteExecutor.LOOP_COMMAND_BYTES_MAX
-                && !CommandCodec.isScript(encoded)) {
-            role.enqueue(new PendingWrite(id, Write.undecoded(encoded), forward.ack(),
-                    forward.addressee(), deadline, reply));
-            return;
-        }
+                && !CommandCodec.isScript(encoded))
+            return Write.undecoded(encoded);
+        Refusal refusal;
         try {
             var command = CommandCodec.decode(encoded, machine.calls());
-            var refusal = refusal(command, forward.ack());
-            if (refusal == null) {
-                role.enqueue(new PendingWrite(id, new Write(command, encoded, machine.calls()),
-                        forward.ack(), forward.addressee(), deadline, reply));
-            } else {
-                reply.accept(new Outcome.Refused(refusal));
-            }
+            refusal = refusal(command, ack);
+            if (refusal == null) return new Write(command, encoded, machine.calls());
         } catch (IllegalArgumentException malformed) {
-            reply.accept(new Outcome.Refused(Write.notACommand(malformed)));
+            refusal = Write.notACommand(malformed);
         }
+        refused.accept(new Outcome.Refused(refusal));
+        return null;
     }
 
     boolean allowsUploads() {
@@ -273,7 +290,7 @@ public final class Writes {
 
     /// Appends or forwards the waiting writes. Called at the end of a turn.
     public void dispatch(Raft raft) {
-        role.dispatch(raft);
+        if (!isWaiting() || !stages.clients.isSettling()) role.dispatch(raft);
     }
 
     /// See [Execution#inspect].
@@ -388,6 +405,7 @@ public final class Writes {
                 : new LeaderWrites(parts, stages, leases, raft, term);
         if (former instanceof LeaderWrites leader) leader.stepDown();
         stages.inbox.refuseBoundToTerm();
+        late.releaseAll();
         stages.appended.leaderChanged(raft);
         stages.replies.forgetFailedPipelines();
         giveUpFormerLeaders(raft);
@@ -425,6 +443,7 @@ public final class Writes {
 
     public void onHeartbeat(Raft raft) {
         role.execution().onHeartbeat();
+        late.onHeartbeat();
         sent.requestFence(raft.term(), context::send);
         if (machine.version() >= RulesVersion.V8) sent.withdrawCancelled(context::send);
         giveUpFormerLeaders(raft);

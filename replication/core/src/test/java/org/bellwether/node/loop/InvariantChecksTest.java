@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.jobs.PopTracker;
+import org.bellwether.jobs.ReplySocket;
 import org.bellwether.node.LocalCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,9 +47,10 @@ class InvariantChecksTest {
             var leader = cluster.leader();
             var caught = CompletableFuture.supplyAsync(() -> {
                 var pop = Objects.requireNonNull(
-                        leader.node.redelivery().newRecipient().begin(PopTracker.Risk.NONE));
+                        leader.node.redelivery().newRecipient(ReplySocket.NONE)
+                                .begin(PopTracker.Risk.NONE));
                 pop.abandon();
-                return assertThrows(BrokenInvariantException.class, pop::sent);
+                return assertThrows(BrokenInvariantException.class, () -> pop.sent(0));
             }, leader.loop).get();
             assertEquals(caught, leader.halted.get());
             assertEquals(List.of(caught.toString()), NoBrokenInvariants.takeFailures());

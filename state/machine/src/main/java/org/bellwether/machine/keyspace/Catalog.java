@@ -1,7 +1,9 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
@@ -29,9 +31,12 @@ public final class Catalog {
 
     private static final int BYTES_WITHOUT_SCRIPTS = 36 + 12 * Limits.DATABASES;
     /// Before version 4 of the rules, every row is a key of database 0.
-    private static final Catalog OF_OLDER_RULES = new Catalog();
-    private static final Catalog EMPTY = new Catalog();
+    private static final Catalog OF_OLDER_RULES = new Catalog(RulesVersion.V1);
+    /// By the version of the rules.
+    private static final List<Catalog> EMPTY = IntStream.rangeClosed(0, RulesVersion.NEWEST)
+            .mapToObj(version -> new Catalog(version)).toList();
 
+    private final int version;
     private final int[] spaces = new int[Limits.DATABASES];
     /// The keys of each database, unless it uses space 0: plain keys must not change the catalog.
     private final long[] keys = new long[Limits.DATABASES];
@@ -44,14 +49,27 @@ public final class Catalog {
     /// The ID of the first row of [Garbage]; 0 if there is none.
     long garbage;
     ScriptPages scripts = ScriptPages.NONE;
-    private Settings settings = Settings.DEFAULT;
-    private RedeliveryScope queues = RedeliveryScope.NONE;
+    private Configuration configuration;
     CoordinationCounts coordination = CoordinationCounts.NONE;
     /// From version 6 on they have their own rows, so that writes of collections do not copy them.
     Histories histories = Histories.NONE;
     KeptTotals kept = KeptTotals.NONE;
 
-    private Catalog() {
+    /// @param settings those in effect
+    private record Configuration(Settings stored, Settings settings, RedeliveryScope queues) {
+        static Configuration of(int version, Settings stored) {
+            var settings = RulesVersion.settingsIn(version, stored);
+            return new Configuration(stored, settings, RedeliveryScope.of(settings));
+        }
+    }
+
+    private Catalog(int version) {
+        this(version, Configuration.of(version, Settings.DEFAULT));
+    }
+
+    private Catalog(int version, Configuration configuration) {
+        this.version = version;
+        this.configuration = configuration;
         Arrays.setAll(spaces, database -> database);
     }
 
@@ -60,16 +78,17 @@ public final class Catalog {
     public static Catalog read(int version, Function<Bytes, @Nullable Versioned> rows) {
         if (version < RulesVersion.V4) return OF_OLDER_RULES;
         var row = rows.apply(RowKeys.CATALOG);
-        if (row == null || row.version() != ChangedRows.OWN_ROW) return EMPTY;
-        var catalog = decode(row.value());
+        var empty = EMPTY.get(Math.min(version, RulesVersion.NEWEST));
+        if (row == null || row.version() != ChangedRows.OWN_ROW) return empty;
+        var catalog = decode(row.value(), empty);
         var histories = version < RulesVersion.V6 ? null : HistoryRows.read(rows);
         if (histories != null) catalog.histories = histories;
         return catalog;
     }
 
-    private static Catalog decode(Bytes row) {
+    private static Catalog decode(Bytes row, Catalog empty) {
         var in = new FieldReader(row.array());
-        var catalog = new Catalog();
+        var catalog = new Catalog(empty.version, empty.configuration);
         catalog.otherRows = in.i64();
         catalog.flushedKeys = in.i64();
         catalog.nextBlock = in.i64();
@@ -96,7 +115,8 @@ public final class Catalog {
             out.i32(spaces[i]).i64(keys[i]);
         if (hasLastingParts())
             out.i64(scripts.version()).i64(scripts.replacedAt()).i32(scripts.length());
-        if (hasSettings() || hasCoordinationOrHistory()) out.bytes(SettingsFields.encode(settings));
+        if (hasSettings() || hasCoordinationOrHistory())
+            out.bytes(SettingsFields.encode(storedSettings()));
         if (hasCoordinationOrHistory()) {
             coordination.write(out);
             SingleHistory.write(histories.areSeparate() ? Histories.NONE : histories, out);
@@ -106,7 +126,7 @@ public final class Catalog {
     }
 
     Catalog copy() {
-        var copy = new Catalog();
+        var copy = new Catalog(version, configuration);
         System.arraycopy(spaces, 0, copy.spaces, 0, spaces.length);
         System.arraycopy(keys, 0, copy.keys, 0, keys.length);
         copy.nextSpace = nextSpace;
@@ -115,16 +135,14 @@ public final class Catalog {
         copy.nextBlock = nextBlock;
         copy.garbage = garbage;
         copy.scripts = scripts;
-        copy.settings = settings;
         copy.coordination = coordination;
         copy.histories = histories;
         copy.kept = kept;
-        copy.queues = queues;
         return copy;
     }
 
     private boolean hasSettings() {
-        return !settings.values().isEmpty();
+        return !storedSettings().values().isEmpty();
     }
 
     private boolean hasCoordinationOrHistory() {
@@ -158,26 +176,31 @@ public final class Catalog {
     }
 
     public RedeliveryScope queues() {
-        return queues;
+        return configuration.queues;
     }
 
-    void setSettings(Settings next) {
-        settings = next;
-        queues = RedeliveryScope.of(next);
+    void setSettings(Settings stored) {
+        configuration = Configuration.of(version, stored);
     }
 
+    /// Returns the settings in effect.
     public Settings settings() {
-        return settings;
+        return configuration.settings;
+    }
+
+    /// Returns what a change of the settings starts from: it must not store a version's default.
+    public Settings storedSettings() {
+        return configuration.stored;
     }
 
     /// Returns the clocks by which keys expire at this time.
     public Stamp expiryClocks(Stamp now) {
-        return now.holdingExpiry(settings.isImporting());
+        return now.holdingExpiry(settings().isImporting());
     }
 
     /// Returns the catalog of tables without rows, under the same rules.
     Catalog cleared() {
-        return hasSpaces() ? EMPTY : this;
+        return hasSpaces() ? EMPTY.get(version) : this;
     }
 
     /// Whether the rules have collections and databases.

@@ -636,7 +636,7 @@ public final class ChangedKeyspace implements Keyspace {
         if (!kept.hasLastingParts()) return;
         kept.scripts.write(pages, rows);
         var catalog = rows.editCatalog();
-        catalog.setSettings(kept.settings());
+        catalog.setSettings(kept.storedSettings());
         catalog.coordination = kept.coordination.cleared();
         catalog.histories = SingleHistory.of(HistoryRoutes.NONE,
                 kept.histories.extent(Histories.SINGLE).cleared());

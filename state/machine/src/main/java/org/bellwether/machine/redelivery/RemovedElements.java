@@ -12,6 +12,7 @@ import org.bellwether.machine.keyspace.TakenElements;
 import org.bellwether.machine.keyspace.TakenElements.Origin;
 import org.bellwether.machine.rows.Location;
 import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.machine.tree.Work;
 
 /// Copies of the elements that one write removes from queues, up to [Limits#KEPT_POP_BYTES_MAX].
@@ -46,10 +47,7 @@ final class RemovedElements {
         boolean isReverse = origin == Origin.RIGHT_END;
         var cursor = tree.at(isReverse ? to - 1 : from);
         for (long i = from; i < to && !hasOverflowed(); i++) {
-            var element = origin == Origin.SORTED_SET
-                    ? execution.calls().sortedSets().memberAt(cursor)
-                    : cursor.value();
-            work.add(ELEMENT_STEPS);
+            var element = elementAt(cursor, origin != Origin.SORTED_SET);
             bytes += TakenElements.OVERHEAD_BYTES + element.length;
             if (!hasOverflowed()) into.elements().add(element);
             if (isReverse)
@@ -57,6 +55,11 @@ final class RemovedElements {
             else
                 cursor.next();
         }
+    }
+
+    byte[] elementAt(TreeCursor cursor, boolean isOfList) {
+        work.add(ELEMENT_STEPS);
+        return isOfList ? cursor.value() : execution.calls().sortedSets().memberAt(cursor);
     }
 
     private long deadlineOf(Location key) {

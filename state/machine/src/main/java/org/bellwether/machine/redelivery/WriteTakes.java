@@ -47,6 +47,7 @@ public final class WriteTakes implements TakeListener {
     private final RunningWrite execution;
     private final ChangedKeyspace keyspace;
     private final Work work;
+    private final WorkerSigns signs;
     private final RemovedElements removed;
     private final PushedElements pushed;
     private final Map<Location, UsedQueue> queues = new LinkedHashMap<>(4);
@@ -77,9 +78,11 @@ public final class WriteTakes implements TakeListener {
         boolean isOneRead;
         PopForm form = PopForm.OTHER;
         boolean hasGrown;
+        final TakenJobs jobs = new TakenJobs();
     }
 
-    public WriteTakes(RunningWrite execution, Work work) {
+    public WriteTakes(RunningWrite execution, Work work, WorkerSigns signs) {
+        this.signs = signs;
         this.execution = execution;
         this.keyspace = execution.keyspace();
         this.work = work;
@@ -225,6 +228,11 @@ public final class WriteTakes implements TakeListener {
                 : Math.max(from, execution.calls().sortedSets().firstMemberIn(tree));
         if (first >= to) return;
         queue.taken += to - first;
+        if (!hasRecord && !role.isMove()) {
+            queue.jobs.add(LibraryQueue.of(key.key(), queue.form), to - first,
+                    signs.inspectsSteps() && isList,
+                    rank -> removed.elementAt(tree.at(first + rank), isList));
+        }
         if (isRqMove && keyspace.rulesVersion() >= RulesVersion.V9)
             removed.copy(key, Origin.MOVED, tree, first, to);
         // A single pop of a list keeps its elements itself, without a copy in the log.
@@ -278,9 +286,11 @@ public final class WriteTakes implements TakeListener {
         boolean hasKept = id != null && keeps && isComplete && keep(id, roomBytes);
         takes = new ArrayList<>(1);
         queues.forEach((key, queue) -> {
-            if (queue.type != null && queue.taken > 0 && !queue.hasGrown)
-                takes.add(new Take(key, queue.type, queue.taken, fateOf(key, queue.form, keeps),
-                        RedeliveryScope.isEvidentQueue(key.key(), queue.form)));
+            if (queue.type == null || queue.taken == 0 || queue.hasGrown) return;
+            var fate = fateOf(key, queue.form, keeps);
+            takes.add(new Take(key, queue.type, queue.taken, fate,
+                    RedeliveryScope.isEvidentQueue(key.key(), queue.form)));
+            queue.jobs.reportTo(signs, fate, queue.isScheduleRead);
         });
         queues.clear();
         return hasKept ? (int) Math.min(removed.bytes(), Limits.KEPT_POP_BYTES_MAX) : 0;

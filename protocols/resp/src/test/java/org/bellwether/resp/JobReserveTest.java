@@ -1,0 +1,171 @@
+package org.bellwether.resp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.testing.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Workers and producers on one real node above its `maxmemory`, with default settings.
+@Timeout(120)
+class JobReserveTest {
+    private static final String TAKE_DUE = """
+            local due = redis.call('ZRANGEBYSCORE', KEYS[1], '-inf', 9, 'LIMIT', 0, 1)
+            if due[1] then redis.call('ZREM', KEYS[1], due[1]) return due[1] end""";
+    private static final String PICKLE = "\u0080\u0004$0f8fad5b-d9cb-469f-a165-70867728950e";
+    private static final String CELERY_TASK = """
+            {"body": "", "headers": {"task": "t", "retries": %d, "parent_id": null}, \
+            "properties": {"delivery_tag": "1"}}""";
+
+    private RealNode node;
+    private RespClient producer;
+    private RespClient worker;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        node = new RealNode(dir);
+        producer = node.connect();
+        worker = node.connect();
+        Await.eagerly("the rules", () -> ask("CONFIG", "GET", "redeliver-auto").contains("yes"));
+        ask("SET", "ballast", "b".repeat(10_000));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        producer.close();
+        worker.close();
+        node.close();
+    }
+
+    private String ask(String... words) {
+        try {
+            return String.valueOf(producer.call(words));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private boolean isRefused(String... words) {
+        return ask(words).contains("OOM");
+    }
+
+    private void fill() {
+        ask("CONFIG", "SET", "maxmemory", "1000");
+        Await.eagerly("a refusal", () -> isRefused("SET", "other", "1"));
+    }
+
+    /// Stores results of 1 MiB with these numbers.
+    private void spend(int from, int to) {
+        for (int i = from; i < to; i++)
+            assertFalse(isRefused("SET", "celery-task-meta-" + i, "r".repeat(1 << 20)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ZADD retry 1 job", "ZADD dead 1 job",
+            "RPUSH queue:default {\"jid\":\"a\"}", "HSET shop_unacked tag job",
+            "SET celery-task-meta-1 result", "HSET rq:worker:w state busy",
+            "HSET huey.results.jobs id result", "SET bull:mail:7:lock token",
+            "SET resque:worker:w job", "RPOPLPUSH jobs running",
+            "HSET dramatiq:default.msgs id {\"options\":{\"retries\":1}}"})
+    void aWorkersWriteIsAdmitted(String line) {
+        ask("RPUSH", "jobs", "a");
+        fill();
+        assertFalse(isRefused(line.split(" ", -1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LPUSH queue:default {\"jid\":\"a\",\"retry\":true}",
+            "ZADD schedule 1 {\"jid\":\"a\"}", "HSET rq:job:new data x",
+            "RPUSH rq:queue:default new",
+            "ZADD rq:scheduled:default 1 new", "SET order:7:lock token", "ZADD user:7:retry 1 a",
+            "HSET dramatiq:default.msgs id {\"options\":{}}"})
+    void aProducersWriteIsRefused(String line) {
+        fill();
+        assertTrue(isRefused(line.split(" ", -1)));
+    }
+
+    @Test
+    void onlyARetryOfCeleryIsAdmitted() {
+        fill();
+        assertTrue(isRefused("LPUSH", "mail", CELERY_TASK.formatted(0)));
+        assertFalse(isRefused("LPUSH", "mail", CELERY_TASK.formatted(1)));
+    }
+
+    @Test
+    void aTakenJobIsKnownByItsId_alsoIfItWasTakenBeforeTheShortage() throws IOException {
+        ask("ZADD", "schedule", "1", "{\"jid\":\"a\"}", "2", "{\"jid\":\"b\"}");
+        ask("LPUSH", "huey.redis.jobs", PICKLE + "first try");
+        ask("RPUSH", "rq:queue:default", "id-1");
+        worker.call("EVAL", TAKE_DUE, "1", "schedule");
+        worker.say("BRPOP huey.redis.jobs 0");
+        fill();
+        assertEquals("{\"jid\":\"b\"}", worker.call("EVAL", TAKE_DUE, "1", "schedule"));
+        assertEquals("id-1",
+                worker.say("BLMOVE rq:queue:default rq:queue:default:intermediate LEFT RIGHT 0"));
+
+        assertFalse(isRefused("LPUSH", "queue:default", "{\"jid\":\"a\",\"enqueued_at\":1}"));
+        assertFalse(isRefused("LPUSH", "queue:default", "{\"jid\":\"b\",\"enqueued_at\":1}"));
+        assertFalse(isRefused("ZADD", "huey.schedule.jobs", "1", PICKLE + "second try"));
+        assertFalse(isRefused("HSET", "rq:job:id-1", "status", "started"));
+        assertTrue(isRefused("LPUSH", "queue:default", "{\"jid\":\"c\"}"));
+    }
+
+    @Test
+    void aSpentReserveWithholdsJobsFromClientsThatWouldDropThem() throws IOException {
+        ask("LPUSH", "mail", CELERY_TASK.formatted(0));
+        ask("LPUSH", "huey.redis.jobs", PICKLE);
+        ask("ZADD", "huey.redis.urgent", "1", PICKLE);
+        ask("ZADD", "schedule", "1", "{\"jid\":\"a\"}");
+        ask("LPUSH", "queue:default", "job");
+        fill();
+        spend(0, 9);
+
+        assertEquals("null", worker.say("RPOP huey.redis.jobs"));
+        assertEquals(List.of(), worker.say("ZPOPMIN huey.redis.urgent"));
+        assertEquals("null array", worker.say("BRPOP huey.redis.jobs 0.3"));
+        assertTrue(isRefused("EVAL", TAKE_DUE, "1", "schedule"));
+        assertEquals(List.of("queue:default", "job"), worker.say("BRPOP queue:default 0"));
+        worker.lines("PING;LLEN mail;BRPOP mail 0").read(2);
+        Await.eagerly("a wait", () -> ask("INFO", "clients").contains("blocked_clients:1"));
+        assertEquals("4",
+                ask("EXISTS", "mail", "huey.redis.jobs", "huey.redis.urgent", "schedule"));
+
+        ask("DEL", "celery-task-meta-0", "celery-task-meta-1");
+        assertEquals(List.of("mail", CELERY_TASK.formatted(0)), worker.read());
+    }
+
+    @Test
+    void theReserveHasAnEnd_atWhichUnconfirmedJobsReturn() throws IOException {
+        ask("LPUSH", "huey.redis.jobs", PICKLE);
+        fill();
+        spend(0, 7);
+        assertEquals(PICKLE, worker.say("RPOP huey.redis.jobs"));
+        spend(7, 16);
+        assertTrue(isRefused("HSET", "huey.results.jobs", "id", "result"));
+        assertEquals("null", worker.say("RPOP huey.redis.jobs"));
+        Await.eagerly("the job", () -> ask("LLEN", "huey.redis.jobs").equals("1"));
+    }
+
+    @Test
+    void aScheduledJobWithoutAnIdStaysScheduled_andReturnsIfItsPushIsRefused() throws IOException {
+        ask("ZADD", "messages__queue", "1", "first", "2", "second");
+        ask("CONFIG", "SET", "maxmemory", "100kb");
+        ask("DBSIZE");
+        assertEquals(List.of("first", "1"), worker.say("ZPOPMIN messages__queue"));
+        ask("SET", "large", "l".repeat(200_000));
+        assertTrue(isRefused("XADD", "messages", "*", "message", "first"));
+        assertEquals(List.of(), worker.say("ZPOPMIN messages__queue"));
+        Await.eagerly("both jobs", () -> ask("ZCARD", "messages__queue").equals("2"));
+    }
+}

@@ -1,0 +1,53 @@
+package org.bellwether.machine.redelivery;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.bellwether.jobs.JobPayloads;
+import org.bellwether.jobs.LibraryQueue;
+import org.bellwether.machine.redelivery.WorkerSigns.Jobs;
+import org.bellwether.machine.scope.Take;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out for [WorkerSigns] whether a client would drop the jobs that it takes from one queue,
+/// and how its later writes can be recognized.
+final class TakenJobs {
+    private final List<Long> ids = new ArrayList<>(0);
+    private Jobs jobs = Jobs.NONE;
+
+    /// @param looksForCelery whether to read a job of an unknown queue, which can be Celery's
+    /// @param elements       by their rank among those that are taken
+    void add(@Nullable LibraryQueue library, long count, boolean looksForCelery,
+            LongFunction<byte[]> elements) {
+        if (library == LibraryQueue.CELERY
+                || (library == null && looksForCelery
+                        && JobPayloads.isOfCelery(elements.apply(0)))) {
+            jobs = Jobs.KNOWN;
+        } else if (library != null && library.client() == LibraryQueue.Client.DROPS_JOBS) {
+            boolean hasIds = count <= WorkerSigns.JOBS_MAX && addIds(library, count, elements);
+            jobs = jobs == Jobs.UNKNOWN || (!hasIds && library.isSchedule())
+                    ? Jobs.UNKNOWN
+                    : Jobs.KNOWN;
+        }
+    }
+
+    private boolean addIds(LibraryQueue library, long count, LongFunction<byte[]> elements) {
+        for (long rank = 0; rank < count; rank++) {
+            long id = JobPayloads.idIn(library, elements.apply(rank));
+            if (id == JobPayloads.NO_ID) return false;
+            ids.add(id);
+        }
+        return true;
+    }
+
+    /// @param isScheduleRead whether the write has read the lowest scores. If its jobs are kept, it
+    ///                       is the scheduler of a queue that the operator has named
+    void reportTo(WorkerSigns signs, Take.Fate fate, boolean isScheduleRead) {
+        if (fate == Take.Fate.RECORDED) {
+            signs.onTake(Jobs.NONE, List.of());
+        } else {
+            boolean isOwnSchedule = jobs == Jobs.NONE && isScheduleRead && fate == Take.Fate.KEPT;
+            signs.onTake(isOwnSchedule ? Jobs.UNKNOWN : jobs, ids);
+        }
+    }
+}
