@@ -1,7 +1,6 @@
 package org.bellwether.simulation;
 
 import static org.bellwether.simulation.ScriptedCluster.KEY;
-import static org.bellwether.simulation.ScriptedCluster.STEP_MAX;
 import static org.bellwether.simulation.ScriptedCluster.VALUE;
 
 import org.bellwether.api.Command;
@@ -70,7 +69,8 @@ final class LeadershipScenarios {
         cluster.await("the leader has applied its log",
                 () -> cluster.invariants.appliedBy(old) == cluster.raft(old).last().index());
         cluster.isolate(old);
-        cluster.node(old).stopFor(STEP_MAX / 2);
+        // After a longer pause, the node would hold its writes back until it has stepped down.
+        cluster.node(old).stopFor(900 * World.MILLI);
         cluster.write(cluster.awaitLeaderBut(old), new Command.Delete(KEY, Condition.ALWAYS));
         requireAbsent(cluster, old,
                 "has answered a write from its own tables after it was replaced");

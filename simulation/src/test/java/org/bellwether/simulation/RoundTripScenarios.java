@@ -84,6 +84,7 @@ final class RoundTripScenarios {
     private static void pushWithoutQuorum(ScriptedCluster cluster) {
         ConnectionScenarios.replicaOf(cluster);
         int leader = cluster.awaitLeader();
+        cluster.call(leader, "CONFIG SET redeliver-auto no");
         var worker = cluster.connect(leader);
         worker.sendAll("BRPOP list 0");
         cluster.pass(ROUND_TRIP);
