@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.bellwether.simulation.clients.WireClient;
 import org.bellwether.simulation.world.World;
+import org.bellwether.transport.PeerMessage;
 
 /// A write is stuck on its way to the leader, while its client times out and writes again through
 /// another node.
@@ -18,6 +19,7 @@ final class HungNodeScenarios {
             HungNodeScenarios::delayForward);
 
     static final List<Scenario> ALL = List.of(DELAYED_FORWARD,
+            scenario("abandoned write behind a late forward", HungNodeScenarios::hangBehindLate),
             scenario("abandoned write on a hung replica",
                     cluster -> hang(cluster, replicaOf(cluster))),
             scenario("abandoned write on a hung leader",
@@ -56,6 +58,21 @@ final class HungNodeScenarios {
         int replica = replicaOf(cluster);
         var client = connect(cluster, replica);
         cluster.network.block(replica, cluster.awaitLeader());
+        abandon(cluster, client, replica);
+        cluster.heal();
+        requireLastWord(cluster);
+    }
+
+    /// The write is punctual, but its node hangs before it can answer for an earlier one.
+    private static void hangBehindLate(ScriptedCluster cluster) {
+        int replica = replicaOf(cluster);
+        var earlier = connect(cluster, replica);
+        var client = connect(cluster, replica);
+        cluster.network.block(replica, cluster.awaitLeader());
+        earlier.sendAll("SET other value");
+        cluster.pass(TIMEOUT);
+        cluster.heal();
+        cluster.drop((_, _, message) -> message instanceof PeerMessage.LateForward);
         abandon(cluster, client, replica);
         cluster.heal();
         requireLastWord(cluster);

@@ -121,6 +121,26 @@ class JobReserveTest {
         assertTrue(isRefused("LPUSH", "queue:default", "{\"jid\":\"c\"}"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void hueysSchedulerEnqueuesItsTasks_andOnlyTheOthersCanReturn(boolean hasPriorities)
+            throws IOException {
+        var other = PICKLE.replace("0f8f", "1f8f");
+        ask("ZADD", "huey.schedule.jobs", "1", PICKLE, "2", other);
+        fill();
+        assertEquals(List.of(PICKLE, other), worker.call("EVAL", """
+                local due = redis.call('zrangebyscore', KEYS[1], '-inf', 9)
+                redis.call('zremrangebyscore', KEYS[1], '-inf', 9) return due""", "1",
+                "huey.schedule.jobs"));
+        assertEquals("1", hasPriorities
+                ? ask("ZADD", "huey.redis.jobs", "0", "\0microsc" + PICKLE)
+                : ask("LPUSH", "huey.redis.jobs", PICKLE));
+        spend(0, 16);
+        assertTrue(isRefused("LPUSH", "huey.redis.mail", other));
+        Await.eagerly("the return", () -> ask("EXISTS", "huey.schedule.jobs").equals("1"));
+        assertEquals(List.of(other), worker.say("ZRANGE huey.schedule.jobs 0 -1"));
+    }
+
     @Test
     void aSpentReserveWithholdsJobsFromClientsThatWouldDropThem() throws IOException {
         ask("LPUSH", "mail", CELERY_TASK.formatted(0));
@@ -143,6 +163,15 @@ class JobReserveTest {
 
         ask("DEL", "celery-task-meta-0", "celery-task-meta-1");
         assertEquals(List.of("mail", CELERY_TASK.formatted(0)), worker.read());
+    }
+
+    @Test
+    void sidekiqGetsNoJobIfItsRetryMightBeRefused() throws IOException {
+        ask("LPUSH", "queue:default", "job");
+        fill();
+        spend(0, 13);
+        assertEquals("null array", worker.say("BRPOP queue:default 0.1"));
+        assertFalse(isRefused("ZADD", "retry", "1", "running job"));
     }
 
     @Test

@@ -12,11 +12,6 @@ public final class JobPayloads {
 
     private static final String SIDEKIQ_ID = "\"jid\":\"";
     private static final String RQ_JOB_KEY = "rq:job:";
-    /// Huey pickles a tuple that begins with the ID.
-    private static final byte PICKLE_START = (byte) 0x80;
-    private static final int PICKLE_HEAD_BYTES = 256;
-    private static final Pattern UUID = Pattern
-            .compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     /// In the messages of Celery and Dramatiq: a retry, or a task that another one has started.
     private static final Pattern FOLLOW_UP = Pattern
             .compile("\"retries\": ?[1-9]|\"parent_id\": ?\"");
@@ -47,11 +42,8 @@ public final class JobPayloads {
     }
 
     private static long idInPayload(byte[] job) {
-        if (job.length > 0 && job[0] == PICKLE_START) {
-            var id = UUID.matcher(
-                    new String(job, 0, Math.min(job.length, PICKLE_HEAD_BYTES), ISO_8859_1));
-            return id.find() ? CeleryMessages.hash(id.group()) : NO_ID;
-        }
+        var ofHuey = HueyTasks.idIn(job);
+        if (ofHuey != null) return CeleryMessages.hash(ofHuey);
         var text = textOf(job);
         int at = text.indexOf(SIDEKIQ_ID);
         int end = at < 0 ? -1 : text.indexOf('"', at + SIDEKIQ_ID.length());

@@ -101,15 +101,15 @@ final class ReplyWatch {
         check();
     }
 
-    /// Leaves the pops to their timers, unless their replies are missed. The front end abandons
-    /// those whose replies the socket has not taken.
+    /// Leaves the pops to their timers, unless their replies are missed. A write can report its end
+    /// after the close, so its pop waits for that and for the next check.
     void onClosed() {
         if (isIdle()) return;
-        var pops = List.copyOf(awaited);
-        awaited.clear();
-        for (var pop : pops) {
-            boolean isMissed = isOverdue || isPassed || pop.state() == PopDelivery.State.IN_DOUBT;
-            if (isMissed && pop.state() != PopDelivery.State.RUNNING) owner.onMissed(pop);
+        for (var pop : List.copyOf(awaited)) {
+            if (pop.state() == PopDelivery.State.RUNNING) continue;
+            awaited.remove(pop);
+            if (isOverdue || isPassed || pop.state() == PopDelivery.State.IN_DOUBT)
+                owner.onMissed(pop);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.bellwether.request.RequestDescription;
 /// 1. The [writes of workers][WorkerSigns] may add up to two *shares* to the smallest size that the
 ///    data has had during the shortage. Draining shrinks the data, so this rarely ends.
 /// 2. Once one share is *spent*, such libraries get no further jobs. The other share is for the
-///    jobs that they hold.
+///    jobs that they hold. Sidekiq, which writes only for a job that fails, gets half a share more.
 /// 3. If a worker's write is refused all the same, as when another program fills the disk, the
 ///    unconfirmed jobs of such libraries return to their queues.
 ///
@@ -89,6 +89,8 @@ final class JobReserve {
     boolean withholds(WorkerSigns write) {
         return isShort && switch (write.jobs()) {
             case NONE -> false;
+            case KEPT_UNLESS_FAILING -> 2 * grownBytes >= 3 * shareBytes
+                    || !parts.context().logHasRoomFor(2 * DELETES_BYTES);
             case KNOWN -> isSpent();
             case UNKNOWN -> true;
         };
@@ -112,14 +114,20 @@ final class JobReserve {
     }
 
     /// Called before a write is refused for lack of space. One that takes jobs loses none by that.
-    void onRefused(WorkerSigns write) {
+    ///
+    /// @param hasRoom see [SpaceCheck#hasRoom]
+    void onRefused(WorkerSigns write, boolean hasRoom) {
         if (write.hasTaken()) return;
-        if (!write.inspectsSteps() || (isInDoubt() && write.addsElements())) {
-            parts.onWorkerRefused().run();
-        } else if (write.isOfWorker(takenIds::contains)) {
-            pauseEndNanos = parts.loop().nanoTime() + PAUSE_NANOS;
-            parts.onWorkerRefused().run();
-        }
+        // The shortage can begin while a slow write runs.
+        if (write.inspectsSteps() ? write.isOfWorker(takenIds::contains) : isShort || !hasRoom)
+            onWorkerRefused();
+        else if (isInDoubt() && write.addsElements()) parts.onWorkerRefused().run();
+    }
+
+    /// Called before a write is refused that may be a worker's.
+    void onWorkerRefused() {
+        pauseEndNanos = parts.loop().nanoTime() + PAUSE_NANOS;
+        parts.onWorkerRefused().run();
     }
 
     /// Whether a write that has not run may be a worker's.

@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +41,18 @@ final class LateForwards {
         /// Null until the node has answered.
         @Nullable
         IntPredicate isWanted;
+        /// When [#isWanted] was known to be right.
+        long knownNanos;
 
         Held(Forward forward, long nowNanos) {
             this.forward = forward;
             this.arrivedNanos = nowNanos;
             this.askedNanos = nowNanos;
+        }
+
+        void decide(IntPredicate wanted, long nowNanos) {
+            isWanted = wanted;
+            knownNanos = nowNanos;
         }
     }
 
@@ -74,7 +82,7 @@ final class LateForwards {
         if (isLate)
             ask(from, late);
         else
-            late.isWanted = _ -> true;
+            late.decide(_ -> true, late.arrivedNanos);
     }
 
     private void ask(NodeId node, Held late) {
@@ -87,7 +95,7 @@ final class LateForwards {
         if (late == null || late.isWanted != null || late.askedNanos != answer.askedNanos()) return;
         long nanos = parts.loop().nanoTime() - late.askedNanos;
         if (nanos <= late.answerNanosMax) {
-            late.isWanted = new TreeSet<>(answer.indexes())::contains;
+            late.decide(new TreeSet<>(answer.indexes())::contains, late.askedNanos + nanos);
             release(from);
         } else {
             late.answerNanosMax = 2 * nanos;
@@ -98,6 +106,8 @@ final class LateForwards {
 
     private void release(NodeId node) {
         var ofNode = held.get(node);
+        if (ofNode != null && ofNode.firstEntry().getValue().isWanted != null)
+            askAgainIfOutdated(node, ofNode.values());
         while (ofNode != null && !ofNode.isEmpty()) {
             var first = ofNode.firstEntry().getValue();
             var isWanted = first.isWanted;
@@ -109,14 +119,26 @@ final class LateForwards {
         held.remove(node);
     }
 
+    /// Clients can give up while their forward waits behind another.
+    private void askAgainIfOutdated(NodeId node, Collection<Held> forwards) {
+        long now = parts.loop().nanoTime();
+        for (var late : forwards) {
+            if (late.isWanted == null || now - late.knownNanos <= DELAY_NANOS_MAX) continue;
+            late.isWanted = null;
+            late.askedNanos = now;
+            ask(node, late);
+        }
+    }
+
     /// Repeats the open questions. A node that never answers has no clients.
     void onHeartbeat() {
-        long oldestNanos = parts.loop().nanoTime() - parts.limits().timeoutMillisMax() * 1_000_000L;
+        long now = parts.loop().nanoTime();
+        long oldestNanos = now - parts.limits().timeoutMillisMax() * 1_000_000L;
         for (var node : List.copyOf(held.keySet())) {
             for (var late : held.getOrDefault(node, new LinkedHashMap<>()).values()) {
                 if (late.isWanted != null) continue;
                 if (late.arrivedNanos - oldestNanos < 0)
-                    late.isWanted = _ -> false;
+                    late.decide(_ -> false, now);
                 else
                     ask(node, late);
             }
@@ -127,8 +149,10 @@ final class LateForwards {
     /// Called when the term has ended. The receiver refuses its forwards, and their nodes decide
     /// again.
     void releaseAll() {
-        held.values()
-                .forEach(ofNode -> ofNode.values().forEach(late -> late.isWanted = _ -> false));
-        List.copyOf(held.keySet()).forEach(this::release);
+        var all = new LinkedHashMap<>(held);
+        held.clear();
+        bytes = 0;
+        all.forEach((node, ofNode) -> ofNode.values()
+                .forEach(late -> receiver.accept(node, late.forward, _ -> false)));
     }
 }

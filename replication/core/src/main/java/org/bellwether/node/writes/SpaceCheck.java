@@ -98,7 +98,8 @@ public final class SpaceCheck {
         if (!hasRoom) {
             if (entry.hasChanged() && !entry.hasOnlyRemoved() && !isAdmittedWorker(entry))
                 return ReservedSpace.NO_DATA;
-            if (entry.needsPieces() && (storage.isFull() || !fitsIntoLog(entry.bytes())))
+            if (entry.needsPieces()
+                    && (!entry.hasOnlyRemoved() || storage.isFull() || !fitsIntoLog(entry.bytes())))
                 return NO_PIECES;
             if ((entry.isNeeded() || write.ack != Ack.QUORUM)
                     && !fitsIntoLog(entry.bytes() + receiptBytes))

@@ -321,7 +321,7 @@ final class WriteExecutor implements EntryMaker, Execution {
         var noSpace = space.refusal(entry, write, hasRoom,
                 executed.receiptBytes() + receiptBytes);
         if (noSpace != null) {
-            space.jobs.onRefused(entry.workerSigns());
+            space.jobs.onRefused(entry.workerSigns(), hasRoom);
             boolean waitsOn = write.id instanceof RequestId.BlockedPop
                     && noSpace.equals(SpaceCheck.WITHHELD);
             if (executed.isEmpty() && !waitsOn) receipts.keepRefusal(write, noSpace);
@@ -475,7 +475,7 @@ final class WriteExecutor implements EntryMaker, Execution {
             finish(slow, done);
             yieldLoop();
         } else if (storage.isCongested() && storage.isFull()) {
-            parts.onWorkerRefused().run();
+            space.jobs.onWorkerRefused();
             stop(slow, LeaderWrites.STORAGE_FULL);
         }
     }
@@ -531,7 +531,7 @@ final class WriteExecutor implements EntryMaker, Execution {
                 // Only the last write is large. The earlier ones of the entry run again.
                 var last = entry.writes.isEmpty() ? null : entry.writes.removeLast();
                 putBack();
-                parts.onWorkerRefused().run();
+                space.jobs.onWorkerRefused();
                 if (last != null) last.answer(SpaceCheck.NO_PIECES);
                 break;
             }

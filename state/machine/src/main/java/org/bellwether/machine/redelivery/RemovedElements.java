@@ -1,6 +1,7 @@
 package org.bellwether.machine.redelivery;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +58,13 @@ final class RemovedElements {
         }
     }
 
-    byte[] elementAt(TreeCursor cursor, boolean isOfList) {
+    /// Returns an element as its client sees it, so without a score.
+    byte[] contentAt(TreeCursor cursor, boolean isOfList) {
+        var element = elementAt(cursor, isOfList);
+        return isOfList ? element : Arrays.copyOfRange(element, Double.BYTES, element.length);
+    }
+
+    private byte[] elementAt(TreeCursor cursor, boolean isOfList) {
         work.add(ELEMENT_STEPS);
         return isOfList ? cursor.value() : execution.calls().sortedSets().memberAt(cursor);
     }

@@ -28,6 +28,8 @@ final class TakenJobs {
             jobs = jobs == Jobs.UNKNOWN || (!hasIds && library.isSchedule())
                     ? Jobs.UNKNOWN
                     : Jobs.KNOWN;
+        } else if (library != null && jobs == Jobs.NONE) {
+            jobs = Jobs.KEPT_UNLESS_FAILING;
         }
     }
 

@@ -35,6 +35,8 @@ public final class WorkerSigns {
     /// What the write has given to a client that drops its jobs if a later write is refused.
     public enum Jobs {
         NONE,
+        /// Jobs that need a later write only if they fail.
+        KEPT_UNLESS_FAILING,
         /// Jobs whose later writes can be recognized.
         KNOWN,
         /// Jobs that a scheduler will push like any producer.

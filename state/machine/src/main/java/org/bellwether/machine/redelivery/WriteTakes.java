@@ -13,6 +13,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.fields.PopId;
+import org.bellwether.jobs.HueyTasks;
 import org.bellwether.jobs.LibraryQueue;
 import org.bellwether.jobs.PopForm;
 import org.bellwether.jobs.QueueRole;
@@ -102,7 +103,9 @@ public final class WriteTakes implements TakeListener {
         if (command instanceof Command.InDatabase it) return mayTake(it.command(), calls);
         if (!(command instanceof Command.AnyCall any)) return false;
         var role = calls.roleOf(any.storeCall());
-        return role != QueueRole.NONE && !role.isAddition();
+        return role.isAddition()
+                ? HueyTasks.isQueue(any.storeCall().arguments().getFirst())
+                : role != QueueRole.NONE;
     }
 
     public void onRead(Read.Plain read) {
@@ -131,7 +134,7 @@ public final class WriteTakes implements TakeListener {
         var outcome = execution.perform(command);
         if (outcome instanceof Outcome.Applied) {
             if (keyspace.rowWrites() != writes) onChanged();
-            if (call != null && role == QueueRole.MEMBER_REMOVAL) cancelMembers(call);
+            if (call != null) cancelMembers(call.arguments());
             if (isSingle) finish(id, List.of(), Long.MAX_VALUE);
         } else if (removed.bytes() != copied) {
             hasOtherChange = true;
@@ -183,11 +186,19 @@ public final class WriteTakes implements TakeListener {
         if (role.isAddition() && !isSingle) queue(firstKey()).hasGrown = true;
     }
 
-    private void cancelMembers(StoreCall zrem) {
-        var digests = KeptMembers.among(keyspace, firstKey(),
-                zrem.arguments().subList(1, zrem.arguments().size()), work);
-        if (!digests.isEmpty())
-            execution.keys().apply(new Mutation.CancelMembers(firstKey(), digests));
+    /// Huey's scheduler takes all due tasks at once. Those that it has enqueued must not return.
+    private void cancelMembers(List<Bytes> arguments) {
+        if (role == QueueRole.MEMBER_REMOVAL) {
+            cancelMembers(firstKey(), arguments.subList(1, arguments.size()));
+        } else if (role.isAddition() && HueyTasks.isQueue(arguments.getFirst())) {
+            cancelMembers(new Location(database, HueyTasks.scheduleOf(arguments.getFirst())),
+                    List.of(Bytes.wrap(HueyTasks.taskIn(arguments.getLast().array()))));
+        }
+    }
+
+    private void cancelMembers(Location key, List<Bytes> members) {
+        var digests = KeptMembers.among(keyspace, key, members, work);
+        if (!digests.isEmpty()) execution.keys().apply(new Mutation.CancelMembers(key, digests));
     }
 
     // Their removals.
@@ -231,7 +242,7 @@ public final class WriteTakes implements TakeListener {
         if (!hasRecord && !role.isMove()) {
             queue.jobs.add(LibraryQueue.of(key.key(), queue.form), to - first,
                     signs.inspectsSteps() && isList,
-                    rank -> removed.elementAt(tree.at(first + rank), isList));
+                    rank -> removed.contentAt(tree.at(first + rank), isList));
         }
         if (isRqMove && keyspace.rulesVersion() >= RulesVersion.V9)
             removed.copy(key, Origin.MOVED, tree, first, to);
