@@ -72,7 +72,8 @@ class JobReserveTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ZADD retry 1 job", "ZADD dead 1 job",
+    @ValueSource(strings = {"ZADD retry 1 job", "ZADD dead 1 job", "SET process_cleanup 1 NX",
+            "HSET host:7:a1b2:work thread job",
             "RPUSH queue:default {\"jid\":\"a\"}", "HSET shop_unacked tag job",
             "SET celery-task-meta-1 result", "HSET rq:worker:w state busy",
             "HSET huey.results.jobs id result", "SET bull:mail:7:lock token",
@@ -93,6 +94,18 @@ class JobReserveTest {
     void aProducersWriteIsRefused(String line) {
         fill();
         assertTrue(isRefused(line.split(" ", -1)));
+    }
+
+    @Test
+    void rqsSchedulerEnqueuesManyJobsAtOnce() throws IOException {
+        ask("ZADD", "rq:scheduled:default", "1", "id-0");
+        fill();
+        worker.say("MULTI");
+        for (int i = 0; i < 300; i++)
+            worker.say("RPUSH rq:queue:default id-" + i);
+        worker.say("ZREM rq:scheduled:default id-0");
+        worker.say("EXEC");
+        assertEquals("300", ask("LLEN", "rq:queue:default"));
     }
 
     @Test

@@ -11,6 +11,7 @@ public final class JobPayloads {
     public static final long NO_ID = 0;
 
     private static final String SIDEKIQ_ID = "\"jid\":\"";
+    private static final String SIDEKIQ_RUNNING_JOBS = ":work";
     private static final String RQ_JOB_KEY = "rq:job:";
     /// In the messages of Celery and Dramatiq: a retry, or a task that another one has started.
     private static final Pattern FOLLOW_UP = Pattern
@@ -55,6 +56,7 @@ public final class JobPayloads {
     public static boolean isFromWorker(String command, Bytes key, Bytes element) {
         if (isOfCelery(element.array()) || LibraryQueue.textOf(key).endsWith(".msgs"))
             return FOLLOW_UP.matcher(textOf(element.array())).find();
+        if (command.equals("hset")) return LibraryQueue.textOf(key).endsWith(SIDEKIQ_RUNNING_JOBS);
         return command.equals("rpush") && textOf(element.array()).contains(SIDEKIQ_ID);
     }
 

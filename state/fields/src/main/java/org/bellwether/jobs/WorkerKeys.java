@@ -8,8 +8,9 @@ import org.bellwether.api.Bytes;
 /// do not write them. The names are like those of [LibraryQueue].
 public final class WorkerKeys {
     private static final List<KeyName> RECORDS = namesOf(
-            // Sidekiq.
-            "retry", "dead",
+            // Sidekiq. Its scheduler ends for good if it cannot set `process_cleanup`.
+            "retry", "dead", "process_cleanup", "processes", "stat:processed*", "stat:failed*",
+            "j|*", "h|*",
             // Celery.
             "*unacked", "*unacked_index", "*unacked_mutex", "*celery-task-meta-*",
             "*celery-taskset-meta-*", "*_kombu.binding.*", "*.celery.pidbox*",

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class WorkerSigns {
     /// With more jobs, a pop counts as one with [unknown jobs][Jobs#UNKNOWN].
     public static final int JOBS_MAX = 16_384;
-    /// A worker shows itself early in its write.
+    /// A worker shows itself early in its write, or by a removal: RQ's scheduler first pushes up to
+    /// 1,000 jobs.
     private static final int INSPECTIONS_MAX = 256;
     private static final List<String> GROUP_COMMANDS = List.of("xack", "xclaim", "xautoclaim");
 
@@ -103,7 +104,9 @@ public final class WorkerSigns {
         var call = step.call();
         var role = call == null ? QueueRole.NONE : calls.roleOf(call);
         addsElements |= role.isAddition();
-        isOfWorker = movesJob(call, role);
+        isOfWorker = movesJob(call, role)
+                || (call != null && role.isRemoval()
+                        && WorkerKeys.includes(call.arguments().getFirst(), role));
         for (var key : command.keys()) {
             if (inspections++ >= INSPECTIONS_MAX) return;
             isOfWorker |= WorkerKeys.includes(key, role);
