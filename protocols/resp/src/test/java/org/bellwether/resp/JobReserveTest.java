@@ -73,7 +73,7 @@ class JobReserveTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ZADD retry 1 job", "ZADD dead 1 job", "SET process_cleanup 1 NX",
-            "HSET host:7:a1b2:work thread job",
+            "HSET host:7:fcf06b473edc:work thread job",
             "RPUSH queue:default {\"jid\":\"a\"}", "HSET shop_unacked tag job",
             "SET celery-task-meta-1 result", "HSET rq:worker:w state busy",
             "HSET huey.results.jobs id result", "SET bull:mail:7:lock token",
@@ -90,6 +90,7 @@ class JobReserveTest {
             "ZADD schedule 1 {\"jid\":\"a\"}", "HSET rq:job:new data x",
             "RPUSH rq:queue:default new",
             "ZADD rq:scheduled:default 1 new", "SET order:7:lock token", "ZADD user:7:retry 1 a",
+            "HSET user:7:work city Oslo",
             "HSET dramatiq:default.msgs id {\"options\":{}}"})
     void aProducersWriteIsRefused(String line) {
         fill();

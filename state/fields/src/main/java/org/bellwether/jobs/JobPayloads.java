@@ -11,7 +11,9 @@ public final class JobPayloads {
     public static final long NO_ID = 0;
 
     private static final String SIDEKIQ_ID = "\"jid\":\"";
-    private static final String SIDEKIQ_RUNNING_JOBS = ":work";
+    /// The jobs that one process runs, after its host, process ID and nonce.
+    private static final Pattern SIDEKIQ_RUNNING_JOBS = Pattern
+            .compile(":[0-9]+:[0-9a-f]{12}:work$");
     private static final String RQ_JOB_KEY = "rq:job:";
     /// In the messages of Celery and Dramatiq: a retry, or a task that another one has started.
     private static final Pattern FOLLOW_UP = Pattern
@@ -56,7 +58,8 @@ public final class JobPayloads {
     public static boolean isFromWorker(String command, Bytes key, Bytes element) {
         if (isOfCelery(element.array()) || LibraryQueue.textOf(key).endsWith(".msgs"))
             return FOLLOW_UP.matcher(textOf(element.array())).find();
-        if (command.equals("hset")) return LibraryQueue.textOf(key).endsWith(SIDEKIQ_RUNNING_JOBS);
+        if (command.equals("hset"))
+            return SIDEKIQ_RUNNING_JOBS.matcher(LibraryQueue.textOf(key)).find();
         return command.equals("rpush") && textOf(element.array()).contains(SIDEKIQ_ID);
     }
 

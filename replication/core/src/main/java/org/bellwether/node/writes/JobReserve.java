@@ -90,6 +90,7 @@ final class JobReserve {
         return isShort && switch (write.jobs()) {
             case NONE -> false;
             case KEPT_UNLESS_FAILING -> 2 * grownBytes >= 3 * shareBytes
+                    || parts.storage().roomBytes() < 2 * DELETES_BYTES
                     || !parts.context().logHasRoomFor(2 * DELETES_BYTES);
             case KNOWN -> isSpent();
             case UNKNOWN -> true;

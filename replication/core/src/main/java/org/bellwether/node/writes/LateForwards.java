@@ -96,7 +96,7 @@ final class LateForwards {
         long nanos = parts.loop().nanoTime() - late.askedNanos;
         if (nanos <= late.answerNanosMax) {
             late.decide(new TreeSet<>(answer.indexes())::contains, late.askedNanos + nanos);
-            release(from);
+            release(from, nanos);
         } else {
             late.answerNanosMax = 2 * nanos;
             late.askedNanos += nanos;
@@ -104,10 +104,11 @@ final class LateForwards {
         }
     }
 
-    private void release(NodeId node) {
+    /// @param roundTripNanos of the answer that has just come; otherwise 0
+    private void release(NodeId node, long roundTripNanos) {
         var ofNode = held.get(node);
         if (ofNode != null && ofNode.firstEntry().getValue().isWanted != null)
-            askAgainIfOutdated(node, ofNode.values());
+            askAgainIfOutdated(node, ofNode.values(), DELAY_NANOS_MAX + 2 * roundTripNanos);
         while (ofNode != null && !ofNode.isEmpty()) {
             var first = ofNode.firstEntry().getValue();
             var isWanted = first.isWanted;
@@ -120,10 +121,12 @@ final class LateForwards {
     }
 
     /// Clients can give up while their forward waits behind another.
-    private void askAgainIfOutdated(NodeId node, Collection<Held> forwards) {
+    ///
+    /// @param ageNanosMax grows with the link's delay, or the questions on a slow link would never end
+    private void askAgainIfOutdated(NodeId node, Collection<Held> forwards, long ageNanosMax) {
         long now = parts.loop().nanoTime();
         for (var late : forwards) {
-            if (late.isWanted == null || now - late.knownNanos <= DELAY_NANOS_MAX) continue;
+            if (late.isWanted == null || now - late.knownNanos <= ageNanosMax) continue;
             late.isWanted = null;
             late.askedNanos = now;
             ask(node, late);
@@ -142,7 +145,7 @@ final class LateForwards {
                 else
                     ask(node, late);
             }
-            release(node);
+            release(node, 0);
         }
     }
 
