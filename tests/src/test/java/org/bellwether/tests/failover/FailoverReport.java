@@ -21,6 +21,7 @@ final class FailoverReport {
                 "FAILED TO ADD");
         for (var each : applications) {
             for (var phase : phases) {
+                if (each.added(phase).isEmpty() && each.refused(phase) == 0) continue;
                 table.row(each.name(), phase, "" + each.added(phase).size(),
                         "" + each.missing(phase).size(), "" + each.repeated(phase).size(),
                         "" + each.refused(phase));
