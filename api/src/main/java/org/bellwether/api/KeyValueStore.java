@@ -119,6 +119,11 @@ public interface KeyValueStore {
     @Nullable
     Backup backup();
 
+    /// Like [#backup], but with the keys of the cluster's CAs, for a caller that encrypts it.
+    default @Nullable Backup backupWithCaKeys() {
+        return backup();
+    }
+
     /// Returns why [#backup] has just returned null; null if it would start a backup now, or the store does not say.
     default Outcome.@Nullable Overloaded backupRefusal() {
         var why = node().notReady();

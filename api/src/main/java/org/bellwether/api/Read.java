@@ -107,6 +107,19 @@ public sealed interface Read extends StoreRequest
         }
     }
 
+    /// Like [Inspect], but it measures a collection by a sample of its elements. The other reads give
+    /// a rough size. In a transaction it needs cluster version 10.
+    record Measure(Bytes key) implements Plain {
+        public Measure {
+            Objects.requireNonNull(key, "key");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return List.of(key);
+        }
+    }
+
     /// Reads a key of any type with its [Traits]. The response is a [Result.Range] with one item or none.
     ///
     /// @param withLongValue whether the item includes its value even if that is large, which means

@@ -52,7 +52,8 @@ public enum Setting {
     /// Keyspace notifications to publish, with the same letters as in Redis; empty for none.
     NOTIFY_KEYSPACE_EVENTS(5, Effect.AT_ONCE, "", Setting::eventClasses),
     /// The oldest server that must load the snapshots sent to `redis-cli --rdb` and to Redis
-    /// replicas: one of [#RDB_FORMATS].
+    /// replicas: one of [#RDB_FORMATS]. With the default, `redis-cli --rdb` gets `redis-7.4` if hash
+    /// fields have TTLs.
     RDB_FORMAT(5, Effect.AT_ONCE, "redis-7.0", Setting::rdbFormat),
     /// Whether pops from all lists and sorted sets are redelivered if a node fails, also if they
     /// hold no jobs: `yes` or `no`.

@@ -101,6 +101,8 @@ public final class Server implements AutoCloseable {
     private static final Duration PENDING_CALLS_MAX = Duration.ofSeconds(3);
     /// Without saved tables, the next start takes longer.
     private static final Duration SAVE_MAX = Duration.ofSeconds(3);
+    private static final Duration QUICK_DUMP_MAX = Duration.ofSeconds(1);
+    private static final Duration DUMP_MAX = Duration.ofHours(1);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
     /// Time for the last replies to be sent.
     private static final Duration LAST_REPLIES_MAX = Duration.ofMillis(200);
@@ -576,11 +578,24 @@ public final class Server implements AutoCloseable {
         var saved = new CompletableFuture<Void>();
         loop.execute(() -> node.saveBeforeStop(() -> saved.complete(null)));
         saved.completeOnTimeout(null, SAVE_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+        saveDump();
         shutDown();
         node.unsavedAfter().ifPresent(index -> onHalt.accept(new IOException(
                 "the data directory may lack the writes after entry " + index + ", because its disk"
                         + " is full, has failed or does not answer. The node gets them from the"
                         + " other nodes at its next start")));
+    }
+
+    /// A service manager may kill the node during a long save, so the backups do not wait for its end.
+    private void saveDump() {
+        var saved = CompletableFuture.supplyAsync(respBackend.node()::dumpWriter, loop)
+                .thenComposeAsync(writer -> writer == null
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : writer.saveAtStop(), loop);
+        var upload = loop.schedule(backups::uploadNow, QUICK_DUMP_MAX.toMillis(),
+                TimeUnit.MILLISECONDS);
+        await(saved, DUMP_MAX);
+        upload.cancel(false);
     }
 
     private void handOver() {

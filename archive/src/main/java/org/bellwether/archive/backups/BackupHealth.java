@@ -13,8 +13,8 @@ public enum BackupHealth {
     BROKEN("the backup chain is broken: the newest writes cannot be restored until a new full backup is verified"),
     /// An upload fails or is overdue, or a node's key file does not decrypt the backups.
     FAILING("backups fail; `bell backups` says why"),
-    /// The schedule belongs to the cluster before a recovery.
-    STOPPED("backups were disabled by `bell recover`; `bell backups schedule` starts them again");
+    /// The schedule belongs to the cluster of which this one is a copy.
+    STOPPED("backups were disabled, because this cluster is a copy; `bell backups schedule` starts its own");
 
     private final String warning;
 

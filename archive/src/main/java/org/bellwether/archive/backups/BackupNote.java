@@ -1,5 +1,6 @@
 package org.bellwether.archive.backups;
 
+import org.bellwether.raft.Lineage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class BackupNote {
 
     /// The fields beside the schedule. Times are milliseconds since 1970.
     public enum Field {
-        /// The cluster that may follow the schedule. A recovered cluster has the note, and another ID.
+        /// The cluster that may follow the schedule. A copy has the note, and another ID.
         CLUSTER,
         /// When the location or the key was chosen.
         SINCE,
@@ -147,6 +148,14 @@ public final class BackupNote {
         };
     }
 
+    /// Returns the edit with which a recovered cluster takes over the schedule and its key.
+    static Edit inheriting(KeyValueStore store) {
+        return current -> current == null || !current.passesTo(store.cluster().id())
+                ? current
+                : Objects.requireNonNull(scheduling(current.schedule, store).apply(null))
+                        .with(Field.KEY_ID, current.text(Field.KEY_ID));
+    }
+
     /// Returns the edit that asks for a backup with all writes up to now.
     public static Edit requesting(KeyValueStore store) {
         return current -> current == null || !current.belongsTo(store.cluster().id())
@@ -238,6 +247,12 @@ public final class BackupNote {
         return text(Field.CLUSTER).equals(cluster.toString());
     }
 
+    /// Whether `bell recover` has made this cluster from the one that has the schedule.
+    boolean passesTo(ClusterId cluster) {
+        return !belongsTo(cluster)
+                && Lineage.succeeds(cluster, ClusterId.parse(text(Field.CLUSTER)));
+    }
+
     /// Returns an empty text for an absent field.
     public String text(Field field) {
         return lines.getOrDefault(field.word, "");
@@ -288,6 +303,7 @@ public final class BackupNote {
     }
 
     public BackupHealth health(KeyValueStore store) {
+        if (passesTo(store.cluster().id())) return BackupHealth.STARTING;
         if (!belongsTo(store.cluster().id())) return BackupHealth.STOPPED;
         if (isChainBroken()) return BackupHealth.BROKEN;
         if (!problem(store).isEmpty()) return BackupHealth.FAILING;

@@ -1,5 +1,8 @@
 package org.bellwether.archive.backups;
 
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.Membership;
+import org.bellwether.request.RulesVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -111,6 +114,14 @@ public record BackupSchedule(ArchiveLocation to, @Nullable Path keyFile, Duratio
         for (int i = 0; i < NAMES.size(); i++)
             fields.put(NAMES.get(i), values.get(i).toString());
         return fields;
+    }
+
+    /// Returns entries of the log as the archive gets them: without encryption, they must not let
+    /// their reader into the cluster.
+    List<Entry> toUpload(List<Entry> entries, int rulesVersion) {
+        return keyFile != null || RulesVersion.backsUpCaKeys(rulesVersion)
+                ? entries
+                : entries.stream().map(Membership::withoutCaKeys).toList();
     }
 
     /// Whether the backup after one of `lastMillis` is due. A date that goes back must not delay it.

@@ -42,6 +42,8 @@ public final class BackupService implements AutoCloseable {
     private volatile CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
     private long endingAfterIndex;
     private Predicate<NodeId> isCorrupt = _ -> false;
+    /// Whether the note has the schedule of the cluster from which this one was recovered.
+    private boolean isInheritable;
     private int doubts;
     private boolean isChoosing;
 
@@ -55,7 +57,7 @@ public final class BackupService implements AutoCloseable {
 
     /// Called on the loop, when the node takes part.
     public void start(ChangeFeed feed) {
-        timer = loop.scheduleWithFixedDelay(this::onSecond, 1, 1, TimeUnit.SECONDS);
+        timer = loop.scheduleWithFixedDelay(this::onSecond, 0, 1, TimeUnit.SECONDS);
         // The listener is called in the middle of an entry.
         feed.followSettings(settings -> {
             if (!settings.note(BackupNote.NAME).equals(noteText)) loop.execute(this::follow);
@@ -76,12 +78,20 @@ public final class BackupService implements AutoCloseable {
 
     private void onSecond() {
         follow();
+        inherit();
         if (uploader != null) uploader.closeStalledBackup();
         holdLog();
         var seen = note;
         if (seen == null) return;
         choose(seen);
         overdue.check(seen);
+    }
+
+    /// A recovered cluster has only one copy of its data, so it needs backups more than ever.
+    private void inherit() {
+        if (isInheritable && store.node().leads())
+            BackupNote.change(store, BackupNote.inheriting(store), UploaderNode.TIMEOUT,
+                    (_, _) -> {});
     }
 
     private void holdLog() {
@@ -95,6 +105,7 @@ public final class BackupService implements AutoCloseable {
         noteText = settings.note(BackupNote.NAME);
         var before = note;
         var now = BackupNote.of(settings);
+        isInheritable = now != null && now.passesTo(store.cluster().id());
         if (now != null && !now.belongsTo(store.cluster().id())) now = null;
         note = now;
         if (uploader != null && before != null && before.number(Field.FULL_INDEX) > 0
@@ -157,6 +168,13 @@ public final class BackupService implements AutoCloseable {
         return newest == null || !newest.belongsTo(store.cluster().id())
                 ? null
                 : new FinalUpload(newest, log, store.clusterMillis());
+    }
+
+    /// Begins a [#finalUpload] while the node still runs. Called on the loop.
+    public void uploadNow() {
+        var upload = finalUpload();
+        if (upload == null || note == null) return;
+        var _ = upload.start(new UploaderNode(store, log, loop, note), OptionalLong.empty());
     }
 
     /// Stops the regular uploads. Called off the loop. It waits only for seconds if a bucket hangs.

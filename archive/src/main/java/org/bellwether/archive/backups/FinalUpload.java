@@ -33,12 +33,14 @@ public final class FinalUpload {
     private final BackupNote note;
     private final ArchiveEnd applied;
     private final long nowMillis;
+    private final int rulesVersion;
     private volatile boolean isUploaded;
 
     /// Called on the loop. The upload ends with the entry that the node has applied by now.
     FinalUpload(BackupNote note, CommittedLog entries, long nowMillis) {
         this.note = note;
         this.nowMillis = nowMillis;
+        this.rulesVersion = entries.rulesVersion();
         this.applied = new ArchiveEnd(entries.lastIndex(),
                 notBefore(note.number(Field.LOG_TIME), entries.lastMillis()));
     }
@@ -68,7 +70,9 @@ public final class FinalUpload {
                 : applied;
         var done = new CompletableFuture<Void>();
         var thread = Thread.ofPlatform().name("backups-final").daemon()
-                .start(() -> run(entries, end, done));
+                .start(() -> run(
+                        index -> note.schedule().toUpload(entries.entriesFrom(index), rulesVersion),
+                        end, done));
         return done.orTimeout(TIME_MAX.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failed -> {
             boolean isLate = failed instanceof TimeoutException;
             report(end, isLate

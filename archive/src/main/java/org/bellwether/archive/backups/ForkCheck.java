@@ -1,5 +1,6 @@
 package org.bellwether.archive.backups;
 
+import org.bellwether.raft.Membership;
 import java.io.IOException;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ArchiveListing;
@@ -54,12 +55,17 @@ final class ForkCheck {
         return !own.isEmpty() && endsDifferently(archive, part, own.getFirst());
     }
 
+    /// An earlier upload can have the keys that a later one leaves out.
+    private static int crcOf(Entry entry) {
+        return Membership.withoutCaKeys(entry).payloadCrc();
+    }
+
     private static boolean endsDifferently(ClusterArchive archive, LogPart part, Entry own)
             throws IOException {
         boolean[] differs = {false};
         try {
-            archive.read(part, entry -> differs[0] = !entry.equals(own)
-                    || entry.payloadCrc() != own.payloadCrc());
+            archive.read(part,
+                    entry -> differs[0] = !entry.equals(own) || crcOf(entry) != crcOf(own));
             return differs[0];
         } catch (DamagedObjectException | WrongKeyException provesNothing) {
             return false;

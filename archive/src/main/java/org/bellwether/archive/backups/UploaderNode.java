@@ -129,7 +129,8 @@ final class UploaderNode implements EntrySource {
 
     @Override
     public List<Entry> entriesFrom(long index) throws IOException {
-        return call(answer -> log.read(index, answer::complete));
+        return call(answer -> log.read(index, entries -> answer
+                .complete(schedule().toUpload(entries, log.rulesVersion()))));
     }
 
     /// A backup that is open on the node.
@@ -141,7 +142,7 @@ final class UploaderNode implements EntrySource {
     Opened openBackup() throws IOException {
         return call(answer -> whenCurrent(answer, current -> {
             closeBackup();
-            var opened = store.backup();
+            var opened = schedule().keyFile() == null ? store.backup() : store.backupWithCaKeys();
             backup = opened;
             backupReadNanos = System.nanoTime();
             var refusal = opened == null ? store.backupRefusal() : null;

@@ -43,11 +43,12 @@ public final class Export implements AutoCloseable {
     private long pinged;
     private long sentNanos = System.nanoTime();
 
+    /// @param format    null for that of Redis 7.0, or a later one if the data needs it
     /// @param stream    the ID for a client that has sent `PSYNC`; null after `SYNC`
     /// @param knowsMark whether it takes a snapshot of unknown length, which ends with a mark
     /// @param follows   whether it wants the changes
     /// @param only      the one key that it wants; null for all
-    public record Request(String client, RdbFormat format, @Nullable String stream,
+    public record Request(String client, @Nullable RdbFormat format, @Nullable String stream,
             boolean knowsMark,
             boolean follows, @Nullable OneKey only) {}
 
@@ -91,13 +92,14 @@ public final class Export implements AutoCloseable {
         Moment last = null;
         try (client; moments) {
             last = Objects.requireNonNull(moments.next());
-            boolean lacksDates = sendSnapshot(last);
+            var format = formatFor(last);
+            boolean lacksDates = sendSnapshot(last, format);
             if (!request.follows) return;
             // A replica looks for the mark only at the end of what it has received.
             if (request.knowsMark) awaitLoaded();
             log.info("the Redis replica {} follows this node", request.client);
             var out = new RespOutput(client);
-            var changes = new ChangeSender(request.format, out);
+            var changes = new ChangeSender(format, out);
             if (lacksDates) {
                 changes.sendFieldDates(last);
                 // Asking for the next moment marks this one as sent.
@@ -161,12 +163,23 @@ public final class Export implements AutoCloseable {
         }
     }
 
+    private RdbFormat formatFor(Moment moment) {
+        return request.format != null
+                ? request.format
+                : new RdbSnapshot(moment).losslessFrom(RdbFormat.REDIS_7_0, this::keepWaiting);
+    }
+
+    /// Empty lines tell the client to wait.
+    private void keepWaiting() {
+        if (System.nanoTime() - sentNanos > PING_NANOS) write("\n");
+    }
+
     /// @return whether the format has left out dates of fields
-    private boolean sendSnapshot(Moment moment) throws IOException {
+    private boolean sendSnapshot(Moment moment, RdbFormat format) throws IOException {
         var mark = randomId();
         if (request.stream != null) write("+FULLRESYNC " + request.stream + " 0\r\n");
-        write((request.knowsMark ? "$EOF:" + mark : "$" + lengthOf(moment)) + "\r\n");
-        long withoutDates = writeFile(moment, this::write);
+        write((request.knowsMark ? "$EOF:" + mark : "$" + lengthOf(moment, format)) + "\r\n");
+        long withoutDates = writeFile(moment, format, this::write);
         if (request.knowsMark) write(mark);
         if (withoutDates > 0 && !request.follows) {
             log.warn("in the RDB file for {}, the fields of {} hashes do not expire; `bell export"
@@ -175,18 +188,17 @@ public final class Export implements AutoCloseable {
         return withoutDates > 0;
     }
 
-    /// Empty lines tell the client to wait meanwhile.
-    private long lengthOf(Moment moment) {
+    private long lengthOf(Moment moment, RdbFormat format) {
         long[] length = {0};
-        writeFile(moment, part -> {
+        writeFile(moment, format, part -> {
             length[0] += part.length;
-            if (System.nanoTime() - sentNanos > PING_NANOS) write("\n");
+            keepWaiting();
         });
         return length[0];
     }
 
-    private long writeFile(Moment moment, Consumer<byte[]> parts) {
-        var file = new RdbFileWriter(request.format, parts);
+    private long writeFile(Moment moment, RdbFormat format, Consumer<byte[]> parts) {
+        var file = new RdbFileWriter(format, parts);
         var only = request.only;
         if (only == null) {
             new RdbSnapshot(moment).writeTo(file);

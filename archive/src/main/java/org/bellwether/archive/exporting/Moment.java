@@ -1,5 +1,6 @@
 package org.bellwether.archive.exporting;
 
+import java.util.function.Predicate;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -35,6 +36,16 @@ record Moment(KeyView keys, Keyspace keyspace, WrittenRows written,
                 return true;
             });
         }
+    }
+
+    /// Whether a key has such a value. It stops at the first one.
+    boolean hasAny(Predicate<RawValue> test) {
+        boolean[] isFound = {false};
+        for (int database = 0; database < Limits.DATABASES && !isFound[0]; database++) {
+            keys.scanAll(database, Bytes.EMPTY, Bytes.EMPTY,
+                    (_, row) -> !(isFound[0] = test.test(RawValue.of(keyspace, row))));
+        }
+        return isFound[0];
     }
 
     /// Returns null unless the row is a key of one of the databases.

@@ -1,5 +1,6 @@
 package org.bellwether.archive.exporting;
 
+import org.bellwether.redis.dump.RdbFormat;
 import java.io.IOException;
 import org.bellwether.api.Revision;
 import org.bellwether.redis.dump.RdbFileWriter;
@@ -21,6 +22,18 @@ public final class RdbSnapshot {
 
     public Revision revision() {
         return moment.keyspace().revision();
+    }
+
+    /// Returns the format, or the oldest later one that keeps all functions and TTLs.
+    ///
+    /// @param progress is called for each key that this reads
+    public RdbFormat losslessFrom(RdbFormat oldest, Runnable progress) {
+        if (oldest.hasFieldDates()) return oldest;
+        if (moment.hasAny(value -> {
+            progress.run();
+            return value.hasFieldDates();
+        })) return RdbFormat.REDIS_7_4;
+        return moment.functions().isEmpty() ? oldest : RdbFormat.REDIS_7_0;
     }
 
     /// Writes all functions and keys, and does not finish the file.

@@ -178,6 +178,10 @@ public final class BackupsCommand implements Runnable {
                 warnIfIncomplete(worked && !waiting.returnsAtOnce ? before.sync(client) : before);
             var accepted = put(fields);
             printSchedule(accepted);
+            if (keyFile == null && client.ask(Call.get("/v1/ca.pem")).status() == 200) {
+                System.out.println("these backups lack the CA's key. Unless you have it, run"
+                        + " `bell ca save ca.key`, so that a restore can keep the CA");
+            }
             if (waiting.returnsAtOnce) return;
             var state = waiting.await(accepted);
             var problem = state.problem();

@@ -120,7 +120,7 @@ public final class RecoverCommand implements Runnable {
                         on the machines of all other old nodes, disable the service before they return: \
                         systemctl disable --now bellwether
                         keep their data directories until the new cluster works; move them aside to reuse the machines
-                        empty nodes may keep running. If the cluster had scheduled backups, schedule them again
+                        empty nodes may keep running. Scheduled backups go on, in a new subdirectory
                           an old node stops by itself only once it reaches this node at %s"""
                         .formatted(done.self().peer()));
         System.out.println(NextStep.start(dir, owner, ""));

@@ -1,5 +1,10 @@
 package org.bellwether.cli.backup;
 
+import org.bellwether.cli.options.SecretFiles;
+import org.bellwether.frontend.security.SecuritySettings;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.api.SecurityRecord;
+import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.bellwether.api.Address;
@@ -67,8 +72,12 @@ public final class RestoreCommand implements Runnable {
     private boolean insecure;
 
     @Option(names = "--without-users",
-            description = "Restore without authentication and TLS, as a copy for development. By default, the users and the CA are restored too.")
+            description = "Restore without authentication and TLS, as a copy for development. By default, the users are restored too.")
     private boolean withoutUsers;
+
+    @Option(names = "--ca-key-file", paramLabel = "FILE",
+            description = "The CA of the new cluster: the file from `bell ca save` or `bell ca create` (default: $BELLWETHER_CA_KEY_FILE or $BELLWETHER_SECRET; otherwise that of an encrypted backup, or a new one).")
+    private @Nullable Path caKeyFile;
 
     @Option(names = "--storage", paramLabel = "ENGINE", converter = StorageKinds.class,
             description = "Storage engine: rocksdb (the default) or memory.")
@@ -79,6 +88,8 @@ public final class RestoreCommand implements Runnable {
         new Listeners().add("--http", http).add("--peer", peer);
         if (archive.isGiven() == (file != null))
             throw new Failure(Exit.USAGE, "name either a backup FILE, or --from LOCATION");
+        if (withoutUsers && caKeyFile != null)
+            throw new Failure(Exit.USAGE, "pass either --without-users or --ca-key-file");
         if (file != null)
             restoreFile(file);
         else
@@ -116,24 +127,48 @@ public final class RestoreCommand implements Runnable {
     }
 
     private void restore(RestoreSource source, long rows) throws IOException, StartException {
+        var authority = withoutUsers ? null : SecretFiles.findAuthority(caKeyFile, System.getenv());
         try (var owner = FolderOwner.keepOrCreate(dir)) {
             var progress = new ProgressBar("restore", rows, "rows");
             var config = advertise.of(new ServerConfig(dir, http, peer, insecure)).withStorage(
                     storage == null ? StorageKind.ROCKSDB : storage);
             var restored = BackupRestore.restore(source, config,
-                    new NewCluster(name, voters, withoutUsers, archive.holdsExpiry()),
+                    new NewCluster(name, voters, withoutUsers, archive.holdsExpiry(),
+                            security -> withAuthority(security, authority)),
                     progress::at);
             progress.done();
             System.out.println(restored.describeLastEntry());
             System.out.println("%s holds a new cluster of one node: revision %d, %d keys"
                     .formatted(dir, restored.revision(), restored.keys()));
             if (restored.founding().security().version() > 0)
-                System.out.println("it has the users and the CA of the backup");
+                System.out.println(describeSecurity(restored.hasOtherCa(), authority != null));
             if (restored.isHeld()) System.out.println(restored.adviceOnHold());
             System.out.println(NextStep.start(dir, owner,
                     (storage == StorageKind.MEMORY ? " --storage memory" : "")
                             + (insecure ? " --insecure --http " + http + " --peer " + peer : "")));
         }
+    }
+
+    private SecurityRecord withAuthority(SecurityRecord security, @Nullable Authority authority) {
+        var settings = SecuritySettings.of(security);
+        if (settings == null && caKeyFile != null)
+            throw new Failure(Exit.USAGE,
+                    "the backup is of an insecure cluster; omit --ca-key-file");
+        return settings == null || authority == null
+                ? security
+                : security.next(settings.withAuthorities(List.of(authority)).encode());
+    }
+
+    private String describeSecurity(boolean hasOtherCa, boolean isGiven) {
+        if (!hasOtherCa) return "it has the users and the CA of the backup";
+        return """
+                it has the users of the backup, but %s
+                  clients with TLS need the new ca.pem: once the node runs, `bell ca show` prints it
+                  other nodes need the new key: `bell ca save FILE`, or a token of `bell invite`
+                  to keep the old CA, restore again into an empty directory, with its key in --ca-key-file"""
+                .formatted(isGiven
+                        ? "the CA that you gave it is another one"
+                        : "a new CA, because a backup without encryption lacks the CA's key");
     }
 
     /// A failed restore does not tell a damaged backup from a full disk. The backup is read again, so that a good one is

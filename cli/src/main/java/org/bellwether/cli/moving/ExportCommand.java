@@ -1,5 +1,8 @@
 package org.bellwether.cli.moving;
 
+import org.jspecify.annotations.Nullable;
+import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.redis.dump.RdbOmission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,22 +28,26 @@ public final class ExportCommand implements Runnable {
     private Path file = Path.of("");
 
     @Option(names = "--for", paramLabel = "SERVER",
-            description = "The oldest server that must load the file: redis-6.2, redis-7.0 (the default, also for Valkey), redis-7.4 or valkey-9. Only the last two keep the TTLs of hash fields.")
-    private String server = RdbFormat.REDIS_7_0.toString();
+            description = "The oldest server that must load the file: redis-6.2, redis-7.0 (also for Valkey), redis-7.4 or valkey-9. Only the last two keep the TTLs of hash fields (default: redis-7.0, or redis-7.4 if there are such TTLs).")
+    private @Nullable String server;
 
     @Mixin
     private ClusterPorts cluster = new ClusterPorts();
 
     @Override
     public void run() {
-        var format = ExportFile.formatFor(server);
+        var format = server == null ? RdbFormat.REDIS_7_0 : ExportFile.formatFor(server);
         if (Files.exists(file))
             throw new Failure(Exit.USAGE, file + " already exists; nothing was changed");
         var reasons = new ArrayList<String>();
         for (var port : cluster.find()) {
             try (var node = RespSocket.open(port)) {
                 var before = importOf(node);
-                ExportFile.receive(node, format, file).report(file);
+                var exported = ExportFile.receive(node, format, file);
+                if (server == null
+                        && exported.contents().omissions.containsKey(RdbOmission.FIELD_DATES))
+                    exported = repeatWithFieldDates(port);
+                exported.report(file);
                 warnOf(before);
                 return;
             } catch (IOException | UncheckedIOException | RdbFormatException failed) {
@@ -50,6 +57,15 @@ public final class ExportCommand implements Runnable {
         throw new Failure(Exit.UNAVAILABLE, "no export: " + String.join("; ", reasons)
                 + ". If a node reports corruption and no healthy one is left, stop it; `bell backup"
                 + " FILE --dir DIR --partial` saves what is readable");
+    }
+
+    private ExportFile repeatWithFieldDates(Endpoint port) throws IOException {
+        Files.delete(file);
+        System.err.println("bell: hash fields have TTLs, so the file needs Redis 7.4 or later;"
+                + " for Valkey, use --for " + RdbFormat.VALKEY_9);
+        try (var node = RespSocket.open(port)) {
+            return ExportFile.receive(node, RdbFormat.REDIS_7_4, file);
+        }
     }
 
     private static ImportState importOf(RespSocket node) throws IOException {

@@ -1,5 +1,6 @@
 package org.bellwether.cli.options;
 
+import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -52,12 +53,22 @@ public final class PasswordFile {
     ///
     /// @throws Failure if it is too short, or as [#spellings]
     public static String newPassword(Path file) {
-        var spellings = spellingsOfNew(file);
-        if (spellings.size() > 1) {
-            System.err.println("bell: the password in " + file + " has spaces or quotes around it;"
-                    + " they are a part of it, and clients must send them");
-        }
-        return spellings.getFirst();
+        return newPassword(file, warning -> System.err.println("bell: " + warning));
+    }
+
+    /// Like [#newPassword(Path)], for a caller that reports the warning itself.
+    public static String newPassword(Path file, Consumer<String> warnings) {
+        var password = spellingsOfNew(file).getFirst();
+        warnOfStrayCharacters(file, password, warnings);
+        return password;
+    }
+
+    public static void warnOfStrayCharacters(Path file, String password,
+            Consumer<String> warnings) {
+        if (SavedText.value(password).equals(password)) return;
+        warnings.accept("the password in " + file + " has spaces or quotes around it"
+                + (password.contains("\r") ? ", or a carriage return" : "")
+                + "; they are a part of it, and clients must send them");
     }
 
     /// Like [#spellings], for a password that a user will get.

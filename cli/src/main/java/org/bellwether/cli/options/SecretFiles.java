@@ -21,7 +21,7 @@ public final class SecretFiles {
     private @Nullable Path caKeyFile;
 
     @Option(names = "--admin-password-file", paramLabel = "FILE",
-            description = "Read the initial password of the user admin from the first line of this file (default: generate one, and print it once).")
+            description = "Read the initial password of the user admin from the first line of this file (default: generate one, and print it once, or save it in the data directory if the output is no terminal).")
     private @Nullable Path adminPasswordFile;
 
     private @Nullable Authority secret;
@@ -37,6 +37,16 @@ public final class SecretFiles {
         }
         secret = caKeyFile == null ? ClusterSecret.decode(text) : readAuthority(caKeyFile);
         return secret;
+    }
+
+    /// Returns the CA that a node would get from this option or from the environment, or null.
+    public static @Nullable Authority findAuthority(@Nullable Path option,
+            Map<String, String> variables) {
+        var file = SavedText.value(variables.getOrDefault("BELLWETHER_CA_KEY_FILE", ""));
+        if (option != null || !file.isEmpty())
+            return readAuthority(option == null ? Path.of(file) : option);
+        var text = variables.getOrDefault(ClusterSecret.VARIABLE, "");
+        return SavedText.value(text).isEmpty() ? null : ClusterSecret.decode(text);
     }
 
     public boolean isGiven() {

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "ca",
         description = "Manages the cluster's certificate authority (CA).",
-        subcommands = {CaCommand.Create.class, CaCommand.Secret.class, CaCommand.Show.class,
+        subcommands = {CaCommand.Create.class, CaCommand.Secret.class, SaveCaCommand.class,
+                CaCommand.Show.class,
                 CaCommand.Rotate.class,
                 CaCommand.Names.class})
 public final class CaCommand {
@@ -104,14 +105,14 @@ public final class CaCommand {
 
     @Command(name = "rotate", description = {
             "Rotates the CA without downtime.",
-            "This invalidates all join tokens, and the old key, which removed nodes and backups still have. All nodes must be up.",
+            "This invalidates all join tokens, and the old key, which removed nodes and encrypted backups still have. All nodes must be up.",
             "Clients need the new ca.pem for their next connection: use --prepare first to give them time."})
     static final class Rotate implements Runnable {
         private static final String PATH = SecurityStatus.PATH + "/rotate";
         private static final String REPLACED = """
                 the cluster has a new certificate authority
                   clients need the new ca.pem, which is in each node's data directory
-                  take a new backup: restoring an older one brings the old key back
+                  take a new backup, because an older one can bring the old key back; `bell ca save` saves the new key
                   if the old key was stolen, so were the hashes of all passwords: change them with `bell user set`
                 """;
 
@@ -154,7 +155,7 @@ public final class CaCommand {
             if (wasPrepared) {
                 System.out
                         .println("warning: this CA was prepared earlier, so each data directory and"
-                                + " backup since then has its key. If one may be stolen, "
+                                + " encrypted backup since then has its key. If one may be stolen, "
                                 + (prepare
                                         ? "run `bell ca rotate --cancel` first"
                                         : "run `bell ca rotate` again"));

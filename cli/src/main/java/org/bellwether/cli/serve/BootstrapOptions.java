@@ -1,5 +1,8 @@
 package org.bellwether.cli.serve;
 
+import org.slf4j.LoggerFactory;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.nio.file.Path;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -49,6 +52,7 @@ final class BootstrapOptions {
 
     private boolean isOfList;
     private Settings dropInSettings = DropInOption.SETTINGS;
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private final DeclaredPasswords passwords = new DeclaredPasswords();
 
     /// Passes what the creation of a cluster has hashed on to the running node.
@@ -107,8 +111,8 @@ final class BootstrapOptions {
         if (clusterFile == null) return Declaration.EMPTY;
         try {
             return restoreFrom == null
-                    ? ClusterFile.read(clusterFile)
-                    : ClusterFile.readForRestore(clusterFile);
+                    ? ClusterFile.read(clusterFile, this::warnOnce)
+                    : ClusterFile.readForRestore(clusterFile, this::warnOnce);
         } catch (IllegalArgumentException invalid) {
             throw new Failure(Exit.USAGE, String.valueOf(invalid.getMessage()));
         }
@@ -131,6 +135,12 @@ final class BootstrapOptions {
 
     void watchClusterFile(Server server) {
         var file = clusterFile;
-        if (file != null) server.watchClusterFile(() -> ClusterFile.read(file), passwords);
+        if (file != null)
+            server.watchClusterFile(() -> ClusterFile.read(file, this::warnOnce), passwords);
+    }
+
+    /// The node reads the cluster file again and again.
+    private void warnOnce(String warning) {
+        if (warned.add(warning)) LoggerFactory.getLogger("bell").warn("{}", warning);
     }
 }

@@ -173,6 +173,9 @@ final class ClusterCreation {
         log.info("restored {} keys at revision {} as cluster {}", restored.keys(),
                 restored.revision(), restored.founding().cluster());
         log.info("{}", restored.describeLastEntry());
+        if (restored.hasOtherCa())
+            log.warn(
+                    "the nodes have another CA than the backup, so clients with TLS need their ca.pem");
         if (restored.isHeld()) log.warn("{}", restored.adviceOnHold());
     }
 

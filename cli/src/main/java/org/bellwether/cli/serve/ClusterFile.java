@@ -1,5 +1,6 @@
 package org.bellwether.cli.serve;
 
+import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -28,7 +29,6 @@ import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
-import org.bellwether.frontend.security.Secrets;
 import org.bellwether.frontend.security.User;
 import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.declared.Declaration;
@@ -49,6 +49,7 @@ final class ClusterFile {
             .concat(REPEATABLE.stream(), Stream.of("metrics", "admin", "enabled")).toList();
 
     private final Path file;
+    private final Consumer<String> warnings;
     private @Nullable Integer voters;
     private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
     private @Nullable BackupSchedule backups;
@@ -61,20 +62,21 @@ final class ClusterFile {
     /// @param heading empty for the lines before the first one
     private record FileSection(int line, String heading, List<Assignment> assignments) {}
 
-    private ClusterFile(Path file) {
+    private ClusterFile(Path file, Consumer<String> warnings) {
         this.file = file;
+        this.warnings = warnings;
     }
 
     /// Reads the file and its password files.
     ///
     /// @throws IllegalArgumentException with a message for the operator
-    static Declaration read(Path file) {
-        return read(file, ClusterFile::readSection);
+    static Declaration read(Path file, Consumer<String> warnings) {
+        return read(file, warnings, ClusterFile::readSection);
     }
 
     /// Like [#read], but skips the invalid sections that a restore can do without.
-    static Declaration readForRestore(Path file) {
-        return read(file, (parser, section) -> {
+    static Declaration readForRestore(Path file, Consumer<String> warnings) {
+        return read(file, warnings, (parser, section) -> {
             try {
                 parser.readSection(section);
             } catch (IllegalArgumentException | TypeConversionException | Failure invalid) {
@@ -84,8 +86,9 @@ final class ClusterFile {
         });
     }
 
-    private static Declaration read(Path file, BiConsumer<ClusterFile, FileSection> reader) {
-        var parser = new ClusterFile(file);
+    private static Declaration read(Path file, Consumer<String> warnings,
+            BiConsumer<ClusterFile, FileSection> reader) {
+        var parser = new ClusterFile(file, warnings);
         try {
             for (var section : parser.sectionsOf(SavedText.read(file, BYTES_MAX)))
                 reader.accept(parser, section);
@@ -189,10 +192,9 @@ final class ClusterFile {
                 digests));
     }
 
-    private static String digestIn(Path passwordFile) {
-        var password = PasswordFile.spellings(passwordFile).getFirst();
-        Secrets.requireFit(password);
-        return PasswordHash.digest(password.getBytes(UTF_8));
+    private String digestIn(Path passwordFile) {
+        return PasswordHash
+                .digest(PasswordFile.newPassword(passwordFile, warnings).getBytes(UTF_8));
     }
 
     private static List<Rule> rulesFor(String prefix, Permission... permissions) {

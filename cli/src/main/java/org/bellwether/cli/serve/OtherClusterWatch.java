@@ -14,7 +14,7 @@ import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.Authority;
-import org.bellwether.server.transport.Lineage;
+import org.bellwether.raft.Lineage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

@@ -1,5 +1,9 @@
 package org.bellwether.cli.serve;
 
+import org.bellwether.server.folder.AtomicFile;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.cli.terminal.ProgressLine;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -34,6 +38,8 @@ import picocli.CommandLine.Option;
 public final class SecurityOptions {
     /// Holds the token itself, so that the command for the next node is one line. Unlike an argument, other users cannot see it.
     public static final String TOKEN = "BELLWETHER_TOKEN";
+    /// In the data directory.
+    private static final String TOKEN_FILE = "join.token";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     @Option(names = "--listen", paramLabel = "HOST", converter = ListenHost.class,
@@ -153,7 +159,8 @@ public final class SecurityOptions {
 
     /// Creates a secure cluster of one node.
     ///
-    /// @return what its administrator must know
+    /// @return what its administrator must know. It has secrets only for a terminal, because any
+    ///         other output may be a log
     String createCluster(ServerConfig config, String name, int voters, Settings settings)
             throws StartException {
         var allowed = config.withAnyAddress();
@@ -164,6 +171,21 @@ public final class SecurityOptions {
                 System.currentTimeMillis());
         Bootstrap.createCluster(List.of(Bootstrap.firstNode(allowed, name)), voters,
                 created.settings(), settings);
+        if (!ProgressLine.isTerminal()) {
+            return """
+                    created a secure cluster. Store its secrets safely, and delete their files:
+                      %s
+                      to add a node within %d hours, copy %s to another machine, and run there:
+                        bell serve --join %s --token-file %s
+                      `bell connect` shows how clients connect""".formatted(
+                    chosen == null
+                            ? "user admin, with the password in "
+                                    + save(config, ClusterCreation.PASSWORD_FILE, password)
+                            : describeAdmin(""),
+                    InitialSecurity.INVITATION.toHours(),
+                    save(config, TOKEN_FILE, created.token().text()), Shell.quote(http.toString()),
+                    TOKEN_FILE);
+        }
         return """
                 created a secure cluster. Its secrets are shown only once:
                   %s
@@ -172,6 +194,19 @@ public final class SecurityOptions {
                   `bell connect` shows how clients connect""".formatted(
                 describeAdmin(chosen == null ? password : ""), InitialSecurity.INVITATION.toHours(),
                 joinCommand(created.token().text(), http.toString()));
+    }
+
+    private static Path save(ServerConfig config, String name, String secret)
+            throws StartException {
+        var file = config.dir().resolve(name);
+        try {
+            AtomicFile.replace(file, (secret + "\n").getBytes(UTF_8));
+            return file;
+        } catch (IOException broken) {
+            throw new StartException("the cluster is created, but " + file + " cannot be written: "
+                    + FailureReason.of(broken) + ". Start the node again, and run `bell user set"
+                    + " admin --new-password` and `bell invite`", broken);
+        }
     }
 
     /// @param password empty if the operator has chosen it

@@ -29,7 +29,7 @@ final class ForeignOptions {
             new MissingFeature("socket-mark-id", "0", "sockets are not marked"));
 
     private static final Pattern IGNORED_LISTS = Pattern.compile("""
-            save | client-output-buffer-limit | oom-score-adj-values | shutdown-on-sig(int|term)
+            client-output-buffer-limit | oom-score-adj-values | shutdown-on-sig(int|term)
             | latency-tracking-info-percentiles | rdma-bind""", Pattern.COMMENTS);
 
     private static final Pattern IGNORED = Pattern.compile("""

@@ -1,5 +1,7 @@
 package org.bellwether.cli.standin;
 
+import org.bellwether.cli.options.PasswordFile;
+import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.file.Files;
@@ -101,9 +103,9 @@ final class ImageSettings {
         return all(Kind.PASSWORD).map(Variable::name).toList();
     }
 
-    void ignore(Collection<String> names) {
-        variables.removeIf(variable -> names.contains(variable.name));
-        files.removeIf(file -> names.contains(file.toString()));
+    void ignoreAll() {
+        variables.clear();
+        files.clear();
     }
 
     /// Returns the configuration files, of which the last one wins.
@@ -133,11 +135,14 @@ final class ImageSettings {
     ///
     /// @throws Failure if the password is unreadable, empty or ambiguous
     @Nullable
-    Directive password() {
+    Directive password(Consumer<String> warnings) {
         Directive found = null;
         for (var variable : all(Kind.PASSWORD).toList()) {
             var password = variable.value();
             if (password.length() == 0) throw variable.refusal(variable.written + " is empty");
+            if (variable.namesFile)
+                PasswordFile.warnOfStrayCharacters(Path.of(variable.written), password.toUtf8(),
+                        warnings);
             if (found != null && !found.value().equals(password))
                 throw variable.refusal("it differs from " + found.origin() + "; remove one");
             found = new Directive("requirepass", List.of(password), variable.name);

@@ -79,7 +79,7 @@ record RedisFiles(Path dir, String dbfilename, boolean appendonly, String append
         var files = new TreeSet<>(named());
         for (var entry : entriesOf(dir)) {
             if (Files.isRegularFile(entry)) {
-                if (looksLikeData(entry)) files.add(entry);
+                if (mayExist(entry) && looksLikeData(entry)) files.add(entry);
             } else if (Files.isDirectory(entry) && Files.isReadable(entry)) {
                 for (var part : entriesOf(entry))
                     if (PART_OF_AOF.matcher(nameOf(part)).matches()) files.add(part);
@@ -112,7 +112,7 @@ record RedisFiles(Path dir, String dbfilename, boolean appendonly, String append
 
     /// A dangling link or a missing permission must not pass for an empty volume.
     private static boolean mayExist(Path path) {
-        return !Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
+        return !Files.notExists(path, LinkOption.NOFOLLOW_LINKS) && !RedisGuard.isOne(path);
     }
 
     /// Returns nothing for a directory that does not exist.

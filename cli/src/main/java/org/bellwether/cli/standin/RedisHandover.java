@@ -113,7 +113,8 @@ final class RedisHandover {
     private void requireImportedNames(RedisFiles files) throws IOException {
         var replaced = files.named();
         for (var name : RedisChecksums.storedIn(nodeDir).names()) {
-            if (Files.exists(dir.resolve(name)) && !replaced.contains(dir.resolve(name))) {
+            var file = dir.resolve(name);
+            if (Files.exists(file) && !replaced.contains(file) && !RedisGuard.isOne(file)) {
                 throw new Failure(Exit.NO, "the node's last start had other file names than Redis,"
                         + " which may load the outdated " + name
                         + ". Start the node once with Redis's"
@@ -189,7 +190,7 @@ final class RedisHandover {
         var aside = dir.resolve(ASIDE + (lastAside() + 1));
         Folders.create(aside);
         for (var name : List.of(files.appendfilename(), files.appenddirname(),
-                files.dbfilename())) {
+                files.dbfilename(), SavedDump.STALE)) {
             if (Files.exists(dir.resolve(name), NOFOLLOW_LINKS))
                 move(dir.resolve(name), aside.resolve(name));
             if (Files.exists(staging.resolve(name))) move(staging.resolve(name), dir.resolve(name));

@@ -1,5 +1,7 @@
 package org.bellwether.cli.standin;
 
+import org.bellwether.text.SavedText;
+import org.bellwether.resp.config.SaveRule;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,12 +30,13 @@ import org.jspecify.annotations.Nullable;
 final class RedisOptions {
 
     private final Path dir;
-    private final List<String> ignoredSettings;
     private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
     private final Map<String, Directive> ignored = new TreeMap<>();
     private final List<Directive> users = new ArrayList<>();
     private final Set<String> disabledCommands = new HashSet<>();
     private @Nullable Directive scriptTime;
+    /// Null without the option.
+    private @Nullable List<SaveRule> saveRules;
     private int minReplicas;
     private boolean hasPasswordFile;
     private StartRecord.PasswordSource passwordSource = StartRecord.PasswordSource.OPTION;
@@ -47,12 +50,9 @@ final class RedisOptions {
     private String appenddirname = "appendonlydir";
     private boolean aofLoadTruncated = true;
 
-    /// @param ignoredSettings see [StartRecord]
     /// @throws Failure if an option is invalid, or cannot be honoured and must not be ignored
-    RedisOptions(List<Directive> directives, Path dir, boolean protectedByDefault,
-            List<String> ignoredSettings) {
+    RedisOptions(List<Directive> directives, Path dir, boolean protectedByDefault) {
         this.dir = dir;
-        this.ignoredSettings = ignoredSettings;
         protectedMode = protectedByDefault;
         directives.forEach(this::apply);
         users.stream().filter(user -> !restatesPassword(user))
@@ -74,6 +74,7 @@ final class RedisOptions {
             case "appendfilename" -> appendfilename = fileNameOf(directive);
             case "appenddirname" -> appenddirname = fileNameOf(directive);
             case "aof-load-truncated" -> aofLoadTruncated = directive.isYes();
+            case "save" -> addSaveRules(directive);
             case "rename-command" -> disable(directive);
             case "lua-time-limit", "busy-reply-threshold" -> {
                 ForeignOptions.requireKnown(directive);
@@ -86,6 +87,22 @@ final class RedisOptions {
                     ignored.put(directive.name(), directive);
             }
             default -> applyOther(directive);
+        }
+    }
+
+    /// As in Redis, the first `save` replaces the defaults, and an empty one ends all earlier rules.
+    private void addSaveRules(Directive save) {
+        var words = save.list();
+        // Compose passes the quotes of `--save ""` within a list as they are.
+        boolean isEmpty = words.stream().allMatch(word -> SavedText.value(word).isEmpty());
+        if (saveRules == null || isEmpty) saveRules = new ArrayList<>();
+        if (isEmpty) return;
+        if (words.size() % 2 != 0 || !words.stream().allMatch(word -> word.matches("[0-9]{1,15}")))
+            throw save.refusal("expected pairs of seconds and changes, or \"\" for none");
+        for (int i = 0; i < words.size(); i += 2) {
+            // A rule without changes would repeat the same file.
+            saveRules.add(new SaveRule(Long.parseLong(words.get(i)),
+                    Math.max(1, Long.parseLong(words.get(i + 1)))));
         }
     }
 
@@ -151,12 +168,16 @@ final class RedisOptions {
     }
 
     StartRecord startRecord() {
-        return new StartRecord(files(), ignoredSettings,
+        return new StartRecord(files(),
                 hasPassword() ? passwordSource : StartRecord.PasswordSource.NONE);
     }
 
     boolean hasPassword() {
         return hasPasswordFile || !password.isEmpty();
+    }
+
+    List<SaveRule> saveRules() {
+        return saveRules == null ? SaveRule.DEFAULTS : List.copyOf(saveRules);
     }
 
     Set<String> disabledCommands() {

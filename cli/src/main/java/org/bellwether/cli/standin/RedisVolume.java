@@ -160,8 +160,7 @@ final class RedisVolume {
                     again, or go back to Redis. To accept a part of the data, move the files \
                     elsewhere, start empty, and run `bell import` with --partial or --exclude""");
         }
-        log.info("the import is complete. Only SAVE and BGSAVE update Redis's files; each start"
-                + " reads them to detect changes, until you delete them");
+        log.info("the import is complete");
     }
 
     /// A node saves no AOF, so its file is imported whatever `appendonly` says.

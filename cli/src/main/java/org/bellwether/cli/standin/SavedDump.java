@@ -1,5 +1,7 @@
 package org.bellwether.cli.standin;
 
+import java.util.concurrent.CancellationException;
+import java.util.List;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
@@ -23,10 +25,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// The node learns the checksum of the new file before that gets its name. So after a crash, the
 /// [RedisVolume] accepts either file, and so does an earlier release. Files that this cluster has
-/// not written move aside, where neither a backup job nor Redis takes them for current data.
+/// not written move aside, where neither a backup job nor Redis takes them for current data. A
+/// [RedisGuard] takes the place of each file without which Redis would start empty.
 final class SavedDump implements DumpFile {
     /// An import ignores names that begin like those of Redis's unfinished files.
     private static final String TEMPORARY = "temp-bellwether.part";
+    /// The name of this cluster's file while it is withdrawn.
+    static final String STALE = "bellwether.stale";
     private static final String ASIDE = "bellwether.imported-";
 
     private final RedisFiles files;
@@ -41,9 +46,11 @@ final class SavedDump implements DumpFile {
         this.temporary = files.dir().resolve(TEMPORARY);
     }
 
-    /// Reads the file's state, and frees the space of an unfinished save. The node's directory is locked.
+    /// Reads the file's state, frees the space of an unfinished save, and retires the AOF. The node's
+    /// directory is locked.
     void open() throws IOException {
         deleteTemporary();
+        retireAof();
         readState();
         isOpen = true;
     }
@@ -66,7 +73,7 @@ final class SavedDump implements DumpFile {
     }
 
     private void readState() throws IOException {
-        long seconds = Files.exists(path())
+        long seconds = Files.isRegularFile(path())
                 ? Files.getLastModifiedTime(path()).to(TimeUnit.SECONDS)
                 : 0;
         state = new State(Math.max(0, seconds), SaveMark.readFrom(path()));
@@ -88,54 +95,100 @@ final class SavedDump implements DumpFile {
     }
 
     @Override
-    public void replace(RdbSnapshot snapshot, SaveMark mark, RdbFormat wanted, long dataBytes)
-            throws IOException {
+    public void replace(Save save) throws IOException {
         try {
-            var format = wanted == RdbFormat.REDIS_7_0 && originalsOf(files).areOlderThanRedis7()
-                    ? RdbFormat.REDIS_6_2
-                    : wanted;
-            var written = write(snapshot, mark, format, dataBytes);
-            if (written.omitted(RdbOmission.FIELD_DATES) > 0)
-                write(snapshot, mark, RdbFormat.REDIS_7_4, dataBytes);
-            else if (written.omitted(RdbOmission.LIBRARIES) > 0)
-                write(snapshot, mark, RdbFormat.REDIS_7_0, dataBytes);
-            publish(mark);
+            write(save);
+            publish(save.mark());
         } finally {
             deleteTemporary();
         }
         readState();
     }
 
-    private RdbFileWriter write(RdbSnapshot snapshot, SaveMark mark, RdbFormat format,
-            long dataBytes) throws IOException {
+    private void write(Save save) throws IOException {
+        Runnable checkpoint = () -> {
+            if (save.isCancelled().getAsBoolean())
+                throw new CancellationException("a later save has begun");
+        };
+        var oldest = save.format() == RdbFormat.REDIS_7_0 && originalsOf(files).areOlderThanRedis7()
+                ? RdbFormat.REDIS_6_2
+                : save.format();
+        var format = save.snapshot().losslessFrom(oldest, checkpoint);
         Files.deleteIfExists(temporary);
-        try (var out = new DumpOutput(temporary, dataBytes)) {
+        try (var out = new DumpOutput(temporary, save.dataBytes())) {
             // The backup job may run as another user.
-            if (Files.exists(path()))
-                Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(path()));
-            var file = new RdbFileWriter(format, out);
-            mark.writeTo(file);
-            snapshot.writeTo(file);
+            for (var earlier : List.of(files.dir().resolve(STALE), path())) {
+                if (Files.isRegularFile(earlier))
+                    Files.setPosixFilePermissions(temporary,
+                            Files.getPosixFilePermissions(earlier));
+            }
+            var file = new RdbFileWriter(format, out.andThen(_ -> checkpoint.run()));
+            save.mark().writeTo(file);
+            save.snapshot().writeTo(file);
             file.finish();
             out.sync();
-            return file;
         }
     }
 
     private void publish(SaveMark mark) throws IOException {
-        var before = RedisChecksums.storedIn(nodeDir);
         var saved = RedisChecksums.of(temporary, files.dbfilename());
-        before.and(saved).storeIn(nodeDir);
+        RedisChecksums.storedIn(nodeDir).and(saved).storeIn(nodeDir);
+        RedisGuard.remove(path());
         var previous = SaveMark.readFrom(path());
         if (Files.exists(path())
                 && (previous == null || !previous.cluster().equals(mark.cluster())))
             keepDump();
         Files.move(temporary, path(), ATOMIC_MOVE);
         Folders.sync(files.dir());
-        moveAside(files.appendfilename());
-        moveAside(files.appenddirname());
+        Files.deleteIfExists(files.dir().resolve(STALE));
+        retireAof();
         // An earlier save that the operator puts back must not be ignored.
-        before.without(files.dbfilename()).and(saved).storeIn(nodeDir);
+        RedisChecksums.storedIn(nodeDir).without(files.dbfilename()).and(saved).storeIn(nodeDir);
+    }
+
+    /// The file goes even if the disk has no space for a guard; the caller then tries again.
+    @Override
+    public void withdraw(String cluster) throws IOException {
+        boolean isOfRedis6 = originalsOf(files).areOlderThanRedis7();
+        try {
+            RedisGuard.placeForDump(files);
+        } finally {
+            moveDumpAside(cluster);
+        }
+        if (isOfRedis6) RedisGuard.placeForDumpOfRedis6(files);
+    }
+
+    private void moveDumpAside(String cluster) throws IOException {
+        if (!Files.isRegularFile(path())) return;
+        var mark = SaveMark.readFrom(path());
+        if (mark != null && mark.cluster().equals(cluster)) {
+            Files.move(path(), files.dir().resolve(STALE), ATOMIC_MOVE);
+        } else {
+            keepDump();
+            Files.deleteIfExists(path());
+        }
+        readState();
+        Folders.sync(files.dir());
+    }
+
+    /// A node writes no AOF, so one that Redis has left is stale from the first write on.
+    private void retireAof() {
+        try {
+            moveAside(files.appendfilename());
+            var guard = RedisGuard.placeForAof(files);
+            // The earlier release, to which a cluster can go back, refuses files that it does not know.
+            if (guard != null) {
+                RedisChecksums.storedIn(nodeDir)
+                        .and(RedisChecksums.of(guard, files.appendfilename()))
+                        .storeIn(nodeDir);
+            }
+            if (Files.isRegularFile(path()))
+                RedisGuard.remove(files.dir().resolve(files.appenddirname()));
+            moveAside(files.appenddirname());
+        } catch (IOException failed) {
+            LoggerFactory.getLogger("bell").warn("cannot keep Redis from starting empty in {}: {}",
+                    files.dir(), FailureReason.of(failed));
+        }
     }
 
     /// Without hard links, the name is missing for a moment, because a copy could fill the disk.
@@ -152,7 +205,7 @@ final class SavedDump implements DumpFile {
     /// The AOF's directory can be a mount point. It then stays, and an import sees that it is older.
     private void moveAside(String name) {
         var file = files.dir().resolve(name);
-        if (name.isEmpty() || !Files.exists(file, NOFOLLOW_LINKS)) return;
+        if (name.isEmpty() || !Files.exists(file, NOFOLLOW_LINKS) || RedisGuard.isOne(file)) return;
         try {
             var kept = placeFor(name);
             if (Files.isSymbolicLink(file) && Files.exists(file)) {

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// From the weakest to the strongest: variables for one option, configuration files, variables with
 /// arguments, and the options of the command.
-///
-/// Release 0.4.0 ignored the settings of other images, and an `env_file` often passes a password
-/// that no client sends. So a node of that release keeps ignoring those that it has at its upgrade.
 final class ServiceOptions {
     /// An empty `requirepass` is no consent, because Compose passes that for an unset variable.
     static final String ALLOW_EMPTY_PASSWORD = "BELLWETHER_ALLOW_EMPTY_PASSWORD";
@@ -84,7 +81,7 @@ final class ServiceOptions {
     }
 
     private RedisOptions merge(DirectiveReader command) throws IOException {
-        var ignored = ignoreUnwanted(command);
+        ignoreUnwanted();
         var added = new ArrayList<DirectiveReader>();
         // As in the other images, the command's file replaces the mounted ones.
         var files = command.ofFiles().isEmpty() ? settings.files() : List.<Path>of();
@@ -106,15 +103,13 @@ final class ServiceOptions {
         if (isBitnami
                 && command.ofFiles().isEmpty() && RedisFiles.usualIn(dir).hasAof())
             all.addFirst(new Directive("appendonly", List.of(Bytes.utf8("yes")), "default"));
-        var options = new RedisOptions(all, dir, !keyword(PROTECTED_MODE_DEFAULT).equals("no"),
-                ignored);
+        var options = new RedisOptions(all, dir, !keyword(PROTECTED_MODE_DEFAULT).equals("no"));
         if (!hasOption && options.hasPassword()) options.notePasswordOfImage();
         if (settings.disablesFlushdb()) options.disableFlushdb();
         return options;
     }
 
-    /// @return the settings that the next start must ignore too
-    private List<String> ignoreUnwanted(DirectiveReader command) throws IOException {
+    private void ignoreUnwanted() {
         var follow = keyword(FOLLOW);
         if (!follow.matches("yes|true|no|false|"))
             throw new Failure(Exit.USAGE, FOLLOW + ": expected yes or no");
@@ -122,48 +117,11 @@ final class ServiceOptions {
             warnings.accept("ignored, as " + FOLLOW + " says: "
                     + String.join(", ", settings.names()));
             dropsPassword = !settings.passwordNames().isEmpty();
-            settings.ignore(settings.names());
+            settings.ignoreAll();
         }
-        if (!follow.isEmpty()) return List.of();
-        var ignored = new ArrayList<>(settings.names());
-        ignored.retainAll(ignoredSoFar(dirWithNode(command)));
-        // The variable must take over if the option is removed one day.
-        var password = passwordIn(command.directives());
-        if (password != null && password.length() > 0) ignored.removeAll(settings.passwordNames());
-        if (ignored.isEmpty()) return ignored;
-        warnings.accept("""
-                ignored, because this node ran without them in release 0.4.0, and its clients may \
-                depend on that: %s. To follow them, set %s=yes"""
-                .formatted(String.join(", ", ignored), FOLLOW));
-        settings.ignore(ignored);
-        return ignored;
     }
 
-    /// The operator may have moved a node to the volume of the replaced image.
-    private Path dirWithNode(DirectiveReader command) {
-        if (image == null || command.namesDir() || StartRecord.hasNode(command.dir()))
-            return command.dir();
-        return image.mounted().stream().filter(StartRecord::hasNode).findFirst()
-                .orElse(command.dir());
-    }
-
-    private List<String> ignoredSoFar(Path dir) throws IOException {
-        if (settings.names().isEmpty() || !StartRecord.hasNode(dir)) return List.of();
-        try {
-            var last = StartRecord.readIn(dir);
-            if (last != null) return last.ignored();
-        } catch (StartRecord.CorruptException corrupt) {
-            // An ignored password would leave the node open.
-            warnings.accept(corrupt.getMessage() + ". These settings take effect, even if the node"
-                    + " has ignored them so far: " + String.join(", ", settings.names()));
-            return List.of();
-        }
-        // A node that `bell restore` has just created has had no clients.
-        var access = AccessFiles.read(dir.resolve(ImageVolumes.NODE));
-        return access == null || access.http() == null ? List.of() : settings.names();
-    }
-
-    private void addPassword(List<Directive> all, Path dir) {
+    private void addPassword(List<Directive> all, Path dir) throws IOException {
         var names = String.join(", ", settings.passwordNames());
         if (names.isEmpty()) return;
         var explicit = passwordIn(all);
@@ -176,9 +134,9 @@ final class ServiceOptions {
             warnings.accept(ALLOW_EMPTY_PASSWORD + " overrides " + names
                     + ", so clients need no password");
         } else {
-            all.add(Objects.requireNonNull(settings.password()));
+            all.add(Objects.requireNonNull(settings.password(warnings)));
             if (image == null || image.isOfBitnami(dir) || !keyword(FOLLOW).isEmpty()
-                    || StartRecord.hasNode(dir))
+                    || StartRecord.lastPasswordIn(dir) != StartRecord.PasswordSource.NONE)
                 return;
             warnings.accept("clients need the password from " + names + ", which Redis's own"
                     + " image ignores. If they send none, set " + FOLLOW + "=no");

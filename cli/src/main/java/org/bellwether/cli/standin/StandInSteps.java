@@ -60,7 +60,7 @@ final class StandInSteps implements StartSteps {
         var log = LoggerFactory.getLogger("bell");
         if (!options.ignored().isEmpty())
             log.info("these options have no effect here: {}", String.join(", ", options.ignored()));
-        var conf = new RedisConf(dump, options.disabledCommands());
+        var conf = new RedisConf(dump, options.saveRules(), options.disabledCommands());
         return SoleMember.returnToLoopback(config)
                 .withRespConfigs(port -> adjustPort(port).withConf(conf));
     }

@@ -19,13 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The saved options of `bell redis-server`, for its next start and for `bell back-to-redis`.
 ///
-/// A node without this file is of release 0.4.0. So that a crash cannot make a new node look like
-/// that, the file is written first, and waits beside the node's directory until the node exists.
-/// Its lines are `dbfilename`, `appendfilename`, `appenddirname`, the ignored settings, and the
-/// source of the password if there is one.
-///
-/// @param ignored the names of the [ImageSettings] that the node has never followed
-record StartRecord(RedisFiles files, List<String> ignored, PasswordSource password) {
+/// So that a crash cannot leave a node without the record of its password, the file is written
+/// first, and waits beside the node's directory until the node exists. Its lines are `dbfilename`,
+/// `appendfilename`, `appenddirname`, and the source of the password if there is one. Stored files
+/// can also name [ImageSettings], which means nothing.
+record StartRecord(RedisFiles files, PasswordSource password) {
     private static final int FILE_NAMES = 3;
     private static final Pattern VARIABLE_OR_FILE = Pattern.compile("[A-Z0-9_]+|.*/.*");
 
@@ -57,14 +55,14 @@ record StartRecord(RedisFiles files, List<String> ignored, PasswordSource passwo
         var lines = text.lines().toList();
         if (lines.size() < FILE_NAMES || text.indexOf('\ufffd') >= 0)
             throw new CorruptException(file);
-        var ignored = new ArrayList<>(lines.subList(FILE_NAMES, lines.size()));
+        var rest = new ArrayList<>(lines.subList(FILE_NAMES, lines.size()));
         var password = PasswordSource.NONE;
         for (var source : PasswordSource.values())
-            if (ignored.remove(source.line())) password = source;
-        if (!ignored.stream().allMatch(VARIABLE_OR_FILE.asMatchPredicate()))
+            if (rest.remove(source.line())) password = source;
+        if (!rest.stream().allMatch(VARIABLE_OR_FILE.asMatchPredicate()))
             throw new CorruptException(file);
         return new StartRecord(
-                new RedisFiles(dir, lines.get(0), false, lines.get(1), lines.get(2), true), ignored,
+                new RedisFiles(dir, lines.get(0), false, lines.get(1), lines.get(2), true),
                 password);
     }
 
@@ -92,7 +90,6 @@ record StartRecord(RedisFiles files, List<String> ignored, PasswordSource passwo
         var text = new StringBuilder();
         for (var name : List.of(files.dbfilename(), files.appendfilename(), files.appenddirname()))
             text.append(name).append('\n');
-        ignored.forEach(name -> text.append(name).append('\n'));
         if (password != PasswordSource.NONE) text.append(password.line()).append('\n');
         try {
             var content = text.toString().getBytes(UTF_8);

@@ -1,5 +1,6 @@
 package org.bellwether.cli.standin;
 
+import org.bellwether.resp.config.SaveRule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -56,7 +57,11 @@ class RedisConfTest {
         assertNull(options.password());
         assertTrue(options.files().appendonly());
         assertEquals(Map.of(Setting.MAXMEMORY, "1073741824"), options.settings());
-        assertEquals(List.of("replicaof", "save"), options.ignored());
+        assertEquals(List.of("replicaof"), options.ignored());
+        assertEquals(List.of(), options.saveRules());
+        assertEquals(List.of(new SaveRule(60, 1), new SaveRule(5, 2)),
+                parse(file, "--save", "5", "2", "--replicaof", "no", "one").saveRules());
+        assertEquals(SaveRule.DEFAULTS, parse().saveRules());
     }
 
     @ParameterizedTest

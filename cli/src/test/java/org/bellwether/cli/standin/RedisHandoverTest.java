@@ -113,7 +113,7 @@ class RedisHandoverTest {
     @Test
     void anImportedFileThatWouldStayInPlaceIsNamed() throws Exception {
         serve("PING");
-        new StartRecord(RedisFiles.usualIn(dir), List.of(), StartRecord.PasswordSource.NONE).save();
+        new StartRecord(RedisFiles.usualIn(dir), StartRecord.PasswordSource.NONE).save();
         goBack(Exit.NO, "may load the outdated own.");
     }
 
@@ -133,7 +133,7 @@ class RedisHandoverTest {
 
     /// Starts the node as `bell redis-server` does, for one command that must succeed.
     private void serve(Object... words) throws StartException, IOException {
-        new StartRecord(files, List.of(), StartRecord.PasswordSource.NONE).save();
+        new StartRecord(files, StartRecord.PasswordSource.NONE).save();
         new RedisVolume(files, nodeDir).prepare(false, staged -> {
             Bootstrap.createSingleNodeCluster(config(staged, 1), "n1");
             return config(nodeDir, 1);

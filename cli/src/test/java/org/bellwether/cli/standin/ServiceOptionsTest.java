@@ -67,6 +67,10 @@ class ServiceOptionsTest {
         assertRefused("is empty");
         append("file", "pä ss\r\n");
         assertPassword("pä ss", start());
+        append("stray", "secret \n");
+        variables.put("REDIS_PASSWORD_FILE", root + "/stray");
+        assertPassword("secret ", start());
+        assertWarned("clients must send them");
         variables.put("VALKEY_PASSWORD", "secret");
         assertRefused("differs from REDIS_PASSWORD_FILE");
     }
@@ -120,34 +124,21 @@ class ServiceOptionsTest {
     }
 
     @Test
-    void aNodeOfRelease040KeepsItsDirectoryAndItsClients() throws IOException {
+    void aNodeThatHasIgnoredItsPasswordDemandsIt_andKeepsItsDirectory() throws IOException {
         serveIn(data);
         mount(BITNAMI);
         append(BITNAMI + "/dump.rdb", "REDIS0010");
-        variables.putAll(Map.of("REDIS_PASSWORD", "secret", "REDIS_TLS_ENABLED", "yes"));
-        assertEquals(data, start().files().dir());
+        append("data/bellwether/redis-server.applied",
+                "dump.rdb\nappendonly.aof\nappendonlydir\nREDIS_PASSWORD\n");
+        variables.put("REDIS_PASSWORD", "secret");
+        var options = start();
+        assertEquals(data, options.files().dir());
+        assertPassword("secret", options);
         assertWarned("is not imported");
         assertWarned("`docker compose down` loses it");
-
-        variables.put("REDIS_PORT_NUMBER", "1");
-        assertEquals(1, start().port());
+        assertWarned("If they send none, set BELLWETHER_IMAGE_SETTINGS=no");
+        variables.put("BELLWETHER_IMAGE_SETTINGS", "no");
         assertNull(start().password());
-        assertWarned("REDIS_PASSWORD, REDIS_TLS_ENABLED.");
-
-        Files.move(data.resolve("bellwether"), root.resolve(BITNAMI + "/bellwether"));
-        assertNull(start().password());
-        variables.remove("REDIS_TLS_ENABLED");
-        variables.put("BELLWETHER_IMAGE_SETTINGS", "yes");
-        assertPassword("secret", start());
-    }
-
-    @Test
-    void aNodeOfRelease040ThatHadAPasswordKeepsOne() throws IOException {
-        serveIn(data);
-        variables.put("REDIS_PASSWORD", "secret");
-        start("--requirepass", "secret");
-        assertEquals(List.of(), warnings);
-        assertPassword("secret", start());
     }
 
     @Test

@@ -40,7 +40,9 @@ public enum Capability {
     /// The leader can describe a string, or refuse to replace it, without returning it.
     INSPECTION,
     /// A push cancels the kept element that its connection has popped.
-    PUSH_BACK;
+    PUSH_BACK,
+    /// The leader can measure a collection.
+    MEASUREMENT;
 
     public boolean isIn(KeyValueStore cluster) {
         return switch (this) {
@@ -54,6 +56,7 @@ public enum Capability {
                 cluster.cluster().rules().version() >= RulesVersion.V7;
             case SEQUENCES, INSPECTION, PUSH_BACK ->
                 cluster.cluster().rules().version() >= RulesVersion.V8;
+            case MEASUREMENT -> cluster.cluster().rules().version() >= RulesVersion.V10;
         };
     }
 

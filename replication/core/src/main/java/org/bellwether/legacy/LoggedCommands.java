@@ -106,7 +106,7 @@ record LoggedCommands(CommandExecutor executor) {
             case Read.InDatabase(var _, var read) -> addedSteps(read);
             case Command.Single _, Command.Batch _, Command.Expire _, Command.Rename _ -> 0;
             case Command.Clear _, Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> 0;
-            case Read.Describe _, Read.Inspect _, Read.Fetch _, Read.Unchanged _ -> 0;
+            case Read.Describe _, Read.Inspect _, Read.Measure _, Read.Fetch _, Read.Unchanged _ -> 0;
         };
     }
 

@@ -309,7 +309,12 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public @Nullable Backup backup() {
-        return backupRefusal() == null ? maintenance.backup(raft()) : null;
+        return backupRefusal() == null ? maintenance.backup(raft(), false) : null;
+    }
+
+    @Override
+    public @Nullable Backup backupWithCaKeys() {
+        return backupRefusal() == null ? maintenance.backup(raft(), true) : null;
     }
 
     @Override

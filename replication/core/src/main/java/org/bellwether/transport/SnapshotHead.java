@@ -1,5 +1,7 @@
 package org.bellwether.transport;
 
+import org.bellwether.raft.Membership;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.api.Bytes;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
@@ -19,6 +21,13 @@ public record SnapshotHead(long term, Entry membership, CommitMetadata metadata)
     /// Returns the position of the last entry in the snapshot.
     public Position position() {
         return new Position(term, metadata.appliedIndex());
+    }
+
+    /// Returns the head of a backup that is not encrypted.
+    public SnapshotHead withoutCaKeys() {
+        return RulesVersion.backsUpCaKeys(metadata.version())
+                ? this
+                : new SnapshotHead(term, Membership.withoutCaKeys(membership), metadata);
     }
 
     public Bytes encode() {

@@ -1,5 +1,6 @@
 package org.bellwether.raft;
 
+import org.bellwether.fields.CaKeys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -201,6 +202,14 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
     /// The same for an encoded bootstrap record, as a new node receives it.
     public static Entry bootstrapEntry(byte[] encoded) {
         return Entry.of(new Position(0, 1), Entry.Kind.MEMBERSHIP, encoded);
+    }
+
+    /// Returns an entry of any kind without the [keys of the CAs][CaKeys].
+    public static Entry withoutCaKeys(Entry entry) {
+        if (entry.kind() != Entry.Kind.MEMBERSHIP) return entry;
+        var whole = decode(entry.payload());
+        return Entry.of(entry.position(), entry.kind(),
+                whole.withSecurity(CaKeys.removeFrom(whole.security)).encode());
     }
 
     /// Encodes the payload of a [Entry.Kind#MEMBERSHIP] entry; see `docs/formats.md`.

@@ -115,7 +115,7 @@ public final class BackupFile {
 
     private static void write(View all, SnapshotHead head, Out out) throws IOException {
         var encoder = new TableFormat.Encoder(
-                new TableFormat.Head(head.metadata(), head.encode()), all);
+                new TableFormat.Head(head.metadata(), head.withoutCaKeys().encode()), all);
         for (var part = encoder.next(); part.length > 0; part = encoder.next())
             out.write(part);
     }

@@ -10,7 +10,7 @@ import org.bellwether.disk.Folders;
 import org.bellwether.log.Identity;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.transport.Lineage;
+import org.bellwether.raft.Lineage;
 
 /// Empties the data directory of a removed node, so that a new node can join from it.
 public final class RemovedFolder {

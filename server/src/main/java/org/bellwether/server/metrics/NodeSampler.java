@@ -170,7 +170,7 @@ final class NodeSampler {
                 "Age of the last verified backup, or of a schedule that has none yet; 0 without a schedule.",
                 note == null ? 0 : note.age(store.clusterMillis()).toSeconds());
         samples.gauge("bellwether_backup_failing",
-                "Whether backup uploads fail, are overdue or were stopped by a recovery, the backup chain is broken, or a key file is wrong.",
+                "Whether backup uploads fail, are overdue or are stopped in a copy of a cluster, the backup chain is broken, or a key file is wrong.",
                 note != null && note.health(store).isFailure());
         samples.gauge("bellwether_backup_chain_broken",
                 "Whether the backups lack objects or entries, and no new full backup is verified yet.",

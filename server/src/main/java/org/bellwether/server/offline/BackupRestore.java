@@ -67,8 +67,9 @@ public final class BackupRestore {
     /// @param revision of the data in the old cluster
     /// @param hold     its [note of an import][Settings#IMPORT]
     /// @param lastEntry the last restored entry of the old cluster, and its date
+    /// @param hasOtherCa whether its CA differs from that of the backup
     public record Restored(Membership founding, long revision, long keys, String hold,
-            ArchiveEnd lastEntry) {
+            ArchiveEnd lastEntry, boolean hasOtherCa) {
         /// Tells the operator where the restore has ended, which a wrong clock can move.
         public String describeLastEntry() {
             return "the last restored entry is " + lastEntry.index() + (lastEntry.millis() == 0
@@ -147,9 +148,9 @@ public final class BackupRestore {
             try (var tables = Tables.open(dir, config.storage())) {
                 installRows(source, tables.storage(), progress);
                 var last = replay(source, tables.storage(), as);
-                restored = adopt(
-                        founding(Objects.requireNonNullElse(last.membership(), old), config, as),
-                        tables.storage(), last.entry());
+                var newest = Objects.requireNonNullElse(last.membership(), old);
+                restored = adopt(founding(newest, config, as), newest.security(), tables.storage(),
+                        last.entry());
                 base = FoundedTables.logBase(tables.storage());
             }
             var founding = restored.founding();
@@ -291,12 +292,13 @@ public final class BackupRestore {
         }
     }
 
-    private static Restored adopt(Membership founding, Storage storage, ArchiveEnd lastEntry)
-            throws IOException {
+    private static Restored adopt(Membership founding, SecurityRecord ofBackup, Storage storage,
+            ArchiveEnd lastEntry) throws IOException {
         FoundedTables.adopt(founding, storage);
         var mark = storage.metadata();
         var catalog = Catalog.read(mark.version(), storage::get);
         return new Restored(founding, FoundedTables.keptRevision(storage).number(),
-                catalog.allKeys(mark.keys()), catalog.settings().note(Settings.IMPORT), lastEntry);
+                catalog.allKeys(mark.keys()), catalog.settings().note(Settings.IMPORT), lastEntry,
+                OfflineSecurity.replacesCa(ofBackup, founding.security()));
     }
 }

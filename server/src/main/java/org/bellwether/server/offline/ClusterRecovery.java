@@ -28,7 +28,7 @@ import org.bellwether.server.folder.Renames;
 import org.bellwether.server.folder.Tables;
 import org.bellwether.server.folder.TablesCopy;
 import org.bellwether.server.folder.TablesOwner;
-import org.bellwether.server.transport.Lineage;
+import org.bellwether.raft.Lineage;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -147,11 +147,24 @@ public final class ClusterRecovery {
 
     /// Reads only the log.
     public static Survivor survivorIn(Path dir) throws StartException {
+        return readLog(dir, node -> new Survivor(node.identity.cluster(), node.identity.node(),
+                founder(dir, node).peer(), node.lastMembership().members()));
+    }
+
+    /// Returns the newest security settings of a stopped node. Reads only the log.
+    public static SecurityRecord securityIn(Path dir) throws StartException {
+        return readLog(dir, node -> security(dir, node));
+    }
+
+    private interface NodeReader<T> {
+        T read(StoppedNode node) throws IOException;
+    }
+
+    private static <T> T readLog(Path dir, NodeReader<T> reader) throws StartException {
         var log = logOf(dir);
         if (!Files.exists(log)) throw new StartException("there is no node in " + dir);
         try (var node = StoppedNode.open(dir, log, _ -> new Tables(new MemoryStorage(), null))) {
-            return new Survivor(node.identity.cluster(), node.identity.node(),
-                    founder(dir, node).peer(), node.lastMembership().members());
+            return reader.read(node);
         } catch (IOException broken) {
             throw new StartException("cannot read the node in " + dir + ": " + broken.getMessage(),
                     broken);

@@ -1,5 +1,6 @@
 package org.bellwether.server.offline;
 
+import org.bellwether.frontend.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,10 +19,23 @@ final class OfflineSecurity {
     private OfflineSecurity() {}
 
     /// Returns the settings for a cluster that is made from the data of another. It keeps the users and the authority, so
-    /// that clients go on, but not the invitations.
+    /// that clients go on, but not the invitations. An authority without its key is replaced.
     static SecurityRecord inherit(SecurityRecord old) {
         var settings = SecuritySettings.of(old);
-        return settings == null ? old : old.next(settings.withInvitations(List.of()).encode());
+        if (settings == null) return old;
+        if (settings.authority().privateKey().isEmpty()) {
+            settings = settings.withAuthorities(
+                    List.of(Certificates.createAuthority(System.currentTimeMillis())));
+        }
+        return old.next(settings.withInvitations(List.of()).encode());
+    }
+
+    /// Whether clients that trust the earlier settings do not trust the nodes of the later ones.
+    static boolean replacesCa(SecurityRecord earlier, SecurityRecord later) {
+        var before = SecuritySettings.of(earlier);
+        var after = SecuritySettings.of(later);
+        return before != null && after != null && before.authorities().stream()
+                .noneMatch(each -> each.certificate().equals(after.authority().certificate()));
     }
 
     /// Notes a command in the audit log, if the cluster is secure. The command has succeeded, so an error is only logged.

@@ -1,5 +1,6 @@
 package org.bellwether.server.transport;
 
+import org.bellwether.raft.Lineage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,5 +1,6 @@
 package org.bellwether.server.transport;
 
+import org.bellwether.raft.Lineage;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -106,6 +106,7 @@ class RecordedLogTest {
         // They need later versions, whose logs have no commands.
         missing.remove(Condition.Vacant.class.getName());
         missing.remove(Read.Inspect.class.getName());
+        missing.remove(Read.Measure.class.getName());
         missing.remove(Read.Fetch.class.getName());
         assertEquals(Set.of(), missing, "these are in no recorded log");
     }

@@ -1,5 +1,6 @@
 package org.bellwether.server.transport;
 
+import org.bellwether.raft.Lineage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -64,7 +64,7 @@ public record RequestPart(int database, StoreRequest request) {
             case Command.AnyCall any -> any.storeCall().keyUse();
             case Upload.Finish finish -> new RequestPart(database, finish.put()).keyUse();
             case Read.AnyQuery query -> query.storeCall().keyUse();
-            case Read.Get _, Read.GetMany _, Read.Count _, Read.Describe _, Read.Inspect _, Read.Fetch _, Read.Unchanged _ ->
+            case Read.Get _, Read.GetMany _, Read.Count _, Read.Describe _, Read.Inspect _, Read.Measure _, Read.Fetch _, Read.Unchanged _ ->
                 KeyUse.reading(request.keys());
             // The number of all keys tells something about each.
             case Read.Size _, Read.Scan _, Read.ScanDatabase _ ->

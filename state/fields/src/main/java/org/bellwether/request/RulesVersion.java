@@ -56,7 +56,8 @@ public final class RulesVersion {
     /// 0.6.0 has this version.
     public static final int V9 = 9;
     /// `redeliver-auto` is on by default. A forward says when its clients were last seen, and a
-    /// leader says when it has had no space for a worker's write.
+    /// leader says when it has had no space for a worker's write. Backups that are not encrypted lack the
+    /// keys of the CAs.
     public static final int V10 = 10;
     /// The newest version that this program applies.
     public static final int NEWEST = V10;
@@ -101,6 +102,7 @@ public final class RulesVersion {
             case Txn _, LeaseEdit _, KeepHistory _, Adopt _, Read.Fetch _ -> V5;
             case RangeRead _, ChangesRead _ -> V5;
             case Sequence _, Read.Inspect _ -> V8;
+            case Read.Measure _ -> V10;
             case Command.StopProgram _, ScriptEdit _, NoteEdit _ -> V5;
             case SettingsEdit(var values) ->
                 values.keySet().stream().mapToInt(Setting::firstVersion).max().orElse(V5);
@@ -131,5 +133,11 @@ public final class RulesVersion {
             case Expiry.In(long millis) -> millis > Limits.EXPIRY_MILLIS_MAX;
         };
         return isFar ? V4 : V1;
+    }
+
+    /// Whether backups without encryption have the keys of the CAs. The release before version 10
+    /// needs them for a restore, and a cluster may still go back to it.
+    public static boolean backsUpCaKeys(int version) {
+        return version < V10;
     }
 }

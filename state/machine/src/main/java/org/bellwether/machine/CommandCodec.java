@@ -81,6 +81,7 @@ public final class CommandCodec {
     private static final int READ_IN_DATABASE = 39;
     private static final int FETCH = 40;
     private static final int INSPECT = 41;
+    private static final int MEASURE = 42;
     private static final int TXN = 64;
     private static final int EDIT_LEASE = 65;
     private static final int ONCE = 66;
@@ -270,6 +271,7 @@ public final class CommandCodec {
             case Read.Size() -> into.u8(SIZE);
             case Read.Describe(var key) -> into.u8(DESCRIBE).bytes(key);
             case Read.Inspect(var key) -> into.u8(INSPECT).bytes(key);
+            case Read.Measure(var key) -> into.u8(MEASURE).bytes(key);
             case Read.Fetch(var key, boolean withLongValue) ->
                 into.u8(FETCH).bytes(key).bool(withLongValue);
             case Read.AnyQuery query -> {
@@ -434,6 +436,7 @@ public final class CommandCodec {
             case SIZE -> new Read.Size();
             case DESCRIBE -> new Read.Describe(from.bytes());
             case INSPECT -> new Read.Inspect(from.bytes());
+            case MEASURE -> new Read.Measure(from.bytes());
             case FETCH -> new Read.Fetch(from.bytes(), from.bool());
             case QUERY ->
                 new Read.DefinedQuery(calls.resolve(NamedCall.read(from)), from.i64(), from.i64());

@@ -1,5 +1,8 @@
 package org.bellwether.machine;
 
+import org.bellwether.machine.tree.TreeSample;
+import org.bellwether.machine.tree.Block;
+import java.util.function.ToLongFunction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +31,7 @@ final class KeyReader {
     static final Outcome WRONG_TYPE = new Outcome.Refused(Refusal.WRONG_TYPE);
     /// See [Read.Inspect].
     private static final int INSPECTED_BYTES_MAX = 64;
+    private static final int SAMPLED_LEAVES = 16;
 
     private final Keyspace keyspace;
     private final CallRunner calls;
@@ -58,7 +62,10 @@ final class KeyReader {
             case Read.Count(var keys) -> applied(new Result.Amount(count(database, keys)));
             case Read.Size() -> applied(new Result.Amount(keyspace.size(database)));
             case Read.Describe(var key) -> applied(described(joined(database, key)));
-            case Read.Inspect(var key) -> applied(inspected(keyspace.stored(database, key)));
+            case Read.Inspect(var key) ->
+                applied(inspected(keyspace.stored(database, key), CollectionRow::estimatedBytes));
+            case Read.Measure(var key) ->
+                applied(inspected(keyspace.stored(database, key), this::measure));
             case Read.Fetch fetch -> fetch(database, fetch);
             case Read.AnyQuery query -> calls.read(keyspace, database, query);
             case Read.Unchanged(var watch) -> check(database, watch);
@@ -108,17 +115,27 @@ final class KeyReader {
                 row.modified(), -row.version(), row.expires()));
     }
 
+    private long measure(CollectionRow collection) {
+        return new TreeSample(collection.root(), id -> new Block(keyspace.block(id)),
+                SAMPLED_LEAVES)
+                .bytes();
+    }
+
     private Result described(@Nullable Versioned row) {
+        return described(row, CollectionRow::estimatedBytes);
+    }
+
+    private Result described(@Nullable Versioned row, ToLongFunction<CollectionRow> treeBytes) {
         var shown = keyspace.shown(row);
         if (row == null || shown == null) return Result.Absent.ABSENT;
         return CollectionRow.isIn(row)
-                ? CollectionRow.decode(row.value()).describe(shown)
+                ? CollectionRow.decode(row.value()).describe(shown, treeBytes)
                 : new Result.Found(shown);
     }
 
-    private Result inspected(@Nullable Versioned row) {
+    private Result inspected(@Nullable Versioned row, ToLongFunction<CollectionRow> treeBytes) {
         if (row == null || row.value().length() <= INSPECTED_BYTES_MAX || CollectionRow.isIn(row))
-            return described(row);
+            return described(row, treeBytes);
         var history = keyspace.now().shown(withoutValue(row));
         return new Result.Described(history, ValueType.STRING.redisName(),
                 ValueType.STRING.encoding(true), row.value().length());

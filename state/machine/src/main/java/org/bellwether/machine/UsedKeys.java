@@ -58,7 +58,8 @@ public final class UsedKeys {
 
     private static boolean onlyDescribes(StoreRequest request) {
         return request instanceof Read.Count || request instanceof Read.Describe
-                || request instanceof Read.Inspect || request instanceof Read.Unchanged;
+                || request instanceof Read.Inspect || request instanceof Read.Measure
+                || request instanceof Read.Unchanged;
     }
 
     private void note(int database, Bytes key, boolean isUse) {

@@ -82,7 +82,7 @@ class CommandCodecTest {
             steps.add((Command.Plain) sample);
         steps.addAll(List.of(new Read.Get(KEY), new Read.GetMany(List.of(KEY, VALUE)),
                 new Read.Count(List.of(KEY, KEY)), new Read.Size(), new Read.Describe(KEY),
-                new Read.Inspect(KEY),
+                new Read.Inspect(KEY), new Read.Measure(KEY),
                 new Read.DefinedQuery(Calls.of("XINFO", "groups", "k"), 7, -1),
                 new Read.Unchanged(new Watch(KEY, new Revision(7))),
                 new Read.InDatabase(15, new Read.Unchanged(new Watch(KEY, Revision.NONE)))));

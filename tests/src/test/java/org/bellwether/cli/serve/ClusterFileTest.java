@@ -1,5 +1,6 @@
 package org.bellwether.cli.serve;
 
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -28,10 +29,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClusterFileTest {
     @TempDir
     Path dir;
+    private final List<String> warnings = new ArrayList<>();
 
     private Declaration read(String text) throws IOException {
         Files.writeString(dir.resolve("secret"), "a long enough password\n");
-        return ClusterFile.read(Files.writeString(dir.resolve("cluster.conf"), text));
+        return ClusterFile.read(Files.writeString(dir.resolve("cluster.conf"), text),
+                warnings::add);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'%n', 0", "'%c%n', 0", "' %n', 1", "'%c', 1"})
+    void aStrayCharacterInAPasswordIsReported(String end, int count) throws IOException {
+        Files.writeString(dir.resolve("saved"), "a long enough password" + end.formatted('\r'));
+        read("[user app]\npassword-file = saved");
+        assertEquals(count, warnings.size(), warnings::toString);
     }
 
     @Test

@@ -1,5 +1,8 @@
 package org.bellwether.tests.backup;
 
+import org.bellwether.api.RespAddresses;
+import org.bellwether.server.config.PublicAddresses;
+import org.bellwether.server.offline.ClusterRecovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -61,7 +64,11 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
             var before = Restores.now();
             Await.until("the expiry", () -> !client.exists("brief"));
             restores.awaitArchived(before);
-            restores.check(restored -> assertEquals("value", restored.get("brief")), "--at",
+            restores.check(restored -> {
+                assertEquals("value", restored.get("brief"));
+                Await.until("the least TTL", () -> restored.pttl("brief") == 1);
+                assertEquals(1, restored.ttl("brief"));
+            }, "--at",
                     before.toString(),
                     "--hold-expiry");
             restores.check(restored -> Await.until("the expiry", () -> !restored.exists("brief")),
@@ -127,20 +134,35 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
 
     @Test
     @Tag("long")
-    void recoveredClusterWarnsAndUploadsNothing() throws Exception {
+    void recoveredClusterKeepsTheScheduleAndItsKey() throws Exception {
+        var key = "--key-file " + Files.writeString(dir.resolve("key"), "k".repeat(40));
+        try (var _ = start(1 << 30)) {
+            schedule(key);
+        }
+        Typed.run(Exit.OK, "recover", "--force", "--dir", dir + "/n1");
+        try (var _ = start(1 << 30)) {
+            write("after the recovery");
+            awaitHealthy();
+        }
+        assertSays("choose one with --cluster", restore(Exit.USAGE, key));
+        var recovered = " --cluster " + ClusterRecovery.clusterOf(dir.resolve("n1"));
+        assertSays(" 1 keys", restore(Exit.OK, key + recovered));
+    }
+
+    @Test
+    @Tag("long")
+    void recoveredCopyWarnsAndUploadsNothing() throws Exception {
         Restores restores;
         try (var _ = start(1 << 30)) {
             restores = new Restores(dir, schedule("--keep 1d").toString());
         }
-        Typed.run(Exit.OK, "recover", "--force", "--dir", dir + "/n1");
+        ClusterRecovery.recover(dir.resolve("n1"), null, new PublicAddresses(Restores.address(port),
+                Restores.address(port + 1), RespAddresses.NONE));
         try (var _ = start(1 << 30)) {
             bell(Exit.NO, "backups now");
             assertSays("backups were disabled", bell(Exit.OK, "status"));
             assertEquals(1, restores.listing().checked().size());
             schedule("--keep 1d");
-            assertSays("choose one with --cluster",
-                    Typed.run(Exit.USAGE, "restore", "--from", dir + "/backups", "--dir",
-                            dir + "/never"));
         }
     }
 }

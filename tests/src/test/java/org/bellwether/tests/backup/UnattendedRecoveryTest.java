@@ -19,7 +19,7 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.server.offline.ClusterRecovery;
-import org.bellwether.server.transport.Lineage;
+import org.bellwether.raft.Lineage;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,5 +1,7 @@
 package org.bellwether.tests.harness;
 
+import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -79,6 +81,21 @@ public final class Machines implements AutoCloseable {
 
     public Path folder(int machine) {
         return dir.resolve("machine" + machine);
+    }
+
+    /// Returns the password of `admin` that `bell serve --new` has saved.
+    public String firstPassword(int machine) {
+        try {
+            return Files.readString(folder(machine).resolve("admin.password")).strip();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Returns the command that `bell serve --new` has printed, with the path of its token's file.
+    public String joinCommand(int machine, BellProcess first) {
+        return first.awaitLine("    bell serve --join").replace("join.token",
+                folder(machine).resolve("join.token").toString());
     }
 
     /// Returns the words that run a program on this machine.

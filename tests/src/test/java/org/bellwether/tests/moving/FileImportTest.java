@@ -1,5 +1,7 @@
 package org.bellwether.tests.moving;
 
+import org.bellwether.tests.harness.BellProcess;
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -445,6 +447,29 @@ class FileImportTest {
         var said = cluster.run(Exit.OK, "export", dir.resolve("old.rdb"), "--for", "redis-6.2");
         for (var omission : List.of("lacks 1 libraries", "1 streams", "1 hashes"))
             assertTrue(said.contains(omission), said);
+    }
+
+    @Test
+    void anExportWithoutAChosenFormatKeepsTheTtlsOfFields() throws IOException {
+        node.hset("hash", "f", "v");
+        assertEquals(List.of("REDIS0010", "REDIS0010"), headersOfExports("plain"));
+        node.hexpire("hash", 1_000, "f");
+        assertEquals(List.of("REDIS0012", "REDIS0012"), headersOfExports("dated"));
+        for (var name : List.of("dated.bell", "dated.cli")) {
+            cluster.run(Exit.OK, "import", dir.resolve(name), "--flush");
+            assertTrue(node.httl("hash", "f").getFirst() > 0);
+        }
+    }
+
+    private List<String> headersOfExports(String name) throws IOException {
+        var files = List.of(dir.resolve(name + ".bell"), dir.resolve(name + ".cli"));
+        cluster.run(Exit.OK, "export", files.getFirst());
+        assertEquals(0, BellProcess.startAs(List.of("redis-cli"), "-p", "" + cluster.resp.port(),
+                "--rdb", files.getLast().toString()).awaitExit());
+        var headers = new ArrayList<String>();
+        for (var file : files)
+            headers.add(Files.readString(file, ISO_8859_1).substring(0, 9));
+        return headers;
     }
 
     @Test

@@ -47,8 +47,8 @@ final class GuideCluster implements AutoCloseable {
     void create() {
         var first = serve(1, "bell serve --new --drop-in --listen " + Machines.address(1));
         first.awaitLine("serving");
-        passwords.put("admin", lastWord(first.awaitLine("  user admin, password ")));
-        var join = first.awaitLine("    " + SecurityOptions.TOKEN);
+        passwords.put("admin", machines.firstPassword(1));
+        var join = machines.joinCommand(1, first);
         serve(2, join).awaitLine("n2 has caught up");
         serve(3, join).awaitLine("n3 has caught up");
         Await.until("three voters",

@@ -71,8 +71,8 @@ class SecureNetworkTest {
     private void createCluster(String before) {
         var first = serve(1, before + "bell serve --new --listen " + Machines.address(1));
         first.awaitLine("serving n1 on https://");
-        password = first.awaitLine("  user admin, password ").replaceAll(".* ", "");
-        joinLine = first.awaitLine("    " + SecurityOptions.TOKEN);
+        password = machines.firstPassword(1);
+        joinLine = machines.joinCommand(1, first);
         serve(2, joinLine).awaitLine("n2 has caught up");
         serve(3, joinLine).awaitLine("n3 has caught up");
         awaitVoters(1, 3);

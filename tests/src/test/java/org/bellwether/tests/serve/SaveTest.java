@@ -33,74 +33,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /// Backup jobs that send `SAVE` or `BGSAVE` to `bell redis-server`, and copy `dump.rdb`.
 @Tag("integration")
 @NeedsRedis
-class SaveTest {
-    private static final String PASSWORD = "secret";
-
-    @TempDir
-    Path volume;
-    @TempDir
-    Path elsewhere;
-    private final int port = Ports.row(4);
-    private final String http = "127.0.0.1:" + (port + 1);
-
-    private BellProcess start() {
-        return BellProcess.startIn(
-                List.of("env", "BELLWETHER_HTTP=" + http,
-                        "BELLWETHER_PEER=127.0.0.1:" + (port + 2)),
-                "redis-server", "--dir", volume.toString(), "--bind", "127.0.0.1", "--port",
-                "" + port,
-                "--appendonly", "yes", "--requirepass", PASSWORD);
-    }
-
-    private Jedis connect(BellProcess node) {
-        node.awaitLine("serving");
-        var client = new Jedis("127.0.0.1", port, Await.TIMEOUT_MILLIS);
-        client.auth(PASSWORD);
-        return client;
-    }
-
-    private void inRedis(Path dir, String appendonly, Consumer<Jedis> task) {
-        try (var redis = BellProcess.startAs(List.of("redis-server"), "--bind", "127.0.0.1",
-                "--port",
-                "" + (port + 3), "--dir", dir.toString(), "--appendonly", appendonly, "--save",
-                "")) {
-            Await.until(redis::text, () -> redis.text().contains("Ready to accept"));
-            try (var client = new Jedis("127.0.0.1", port + 3, Await.TIMEOUT_MILLIS)) {
-                task.accept(client);
-            }
-        }
-    }
-
-    private Path dump() {
-        return volume.resolve("dump.rdb");
-    }
-
-    private void assertCopyHas(String order) throws IOException {
-        Files.copy(dump(), elsewhere.resolve("dump.rdb"), StandardCopyOption.REPLACE_EXISTING);
-        inRedis(elsewhere, "no", redis -> assertEquals(order, redis.get("order")));
-    }
-
-    private static void assertInfo(Jedis client, String line) {
-        var info = client.info("persistence");
-        assertTrue(info.contains(line + "\r\n"), info);
-    }
-
-    private void assertRefused(String reason) {
-        try (var node = start()) {
-            assertEquals(Exit.USAGE, node.awaitExit());
-            assertTrue(node.text().contains(reason), node::text);
-        }
-    }
-
-    @BeforeEach
-    void fillVolume() throws IOException {
-        inRedis(volume, "yes", redis -> {
-            redis.set("order", "old");
-            redis.save();
-        });
-        Files.setLastModifiedTime(dump(), FileTime.fromMillis(1_000_000));
-    }
-
+class SaveTest extends SaveFixture {
     @Test
     void aCopyHasTheCurrentData_andTheWayBackStillWorks() throws IOException {
         var original = Files.readAllBytes(dump());
@@ -190,11 +123,11 @@ class SaveTest {
     void lastsaveWaitsForTheFile_andForTheScheduledBackup() throws IOException {
         try (var node = start(); var client = connect(node)) {
             client.set("order", "new");
-            var obstacle = Files.createFile(volume.resolve("bellwether.imported-1"));
+            var obstacle = blockSaves();
             assertThrows(JedisDataException.class, client::save);
             assertInfo(client, "rdb_last_bgsave_status:err");
             assertCopyHas("old");
-            Files.delete(obstacle);
+            Folders.delete(obstacle);
 
             var backups = Files.createDirectory(elsewhere.resolve("backups"));
             Typed.run(0, "backups", "schedule", backups.toString(), "--node", http);

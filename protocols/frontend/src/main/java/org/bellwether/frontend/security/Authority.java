@@ -6,7 +6,7 @@ import org.bellwether.api.Bytes;
 /// The certificate authority of a cluster. Every node has its key, and signs its own certificate with it.
 ///
 /// @param certificate X.509, DER
-/// @param privateKey  PKCS #8, DER
+/// @param privateKey  PKCS #8, DER; empty in a backup that is not encrypted
 public record Authority(Bytes certificate, Bytes privateKey) {
     /// Returns the certificate in the form in which programs load it from a file.
     public String certificatePem() {

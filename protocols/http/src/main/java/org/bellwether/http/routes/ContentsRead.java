@@ -110,7 +110,7 @@ public final class ContentsRead {
     }
 
     private void describe() {
-        read(new Read.Inspect(key), options.consistency(), applied -> {
+        read(new Read.Measure(key), options.consistency(), applied -> {
             switch (applied.result()) {
                 case Result.Found(var value) -> readString(value, value.value().length());
                 case Result.Described(var history, var type, var _, long bytes) when type

@@ -1,5 +1,7 @@
 package org.bellwether.http.routes;
 
+import org.bellwether.api.Revision;
+import org.bellwether.api.Result;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -62,6 +64,7 @@ public final class SecurityRoutes {
     public void addTo(Routes routes) {
         routes.add(HttpMethod.GET, "/v1/ca.pem", RouteAccess.ANYBODY, this::certificates);
         routes.add(HttpMethod.GET, "/v1/security", RouteAccess.ADMIN, this::get);
+        routes.add(HttpMethod.GET, "/v1/security/ca.key", RouteAccess.ADMIN, this::key);
         routes.addWithParameters(HttpMethod.POST, "/v1/security/enable", RouteAccess.ADMIN,
                 this::enable);
         routes.addWithParameters(HttpMethod.POST, "/v1/security/require", RouteAccess.ADMIN,
@@ -104,6 +107,19 @@ public final class SecurityRoutes {
                 : new Reply(HttpResponseStatus.OK, PEM,
                         settings.authorities().stream().map(Authority::certificatePem)
                                 .collect(Collectors.joining()).getBytes(US_ASCII)));
+    }
+
+    /// Some clusters have the key only in their data, and a restore needs it to keep the CA.
+    private void key(Exchange exchange) {
+        var settings = security.settings();
+        if (settings == null) {
+            exchange.answer(notSecure());
+            return;
+        }
+        exchange.store().recordChange("authority_saved", "",
+                new Outcome.Applied(Result.Done.DONE, Revision.NONE));
+        exchange.answer(new Reply(HttpResponseStatus.OK, PEM,
+                settings.authority().secretPem().getBytes(US_ASCII)));
     }
 
     private void get(Exchange exchange) {

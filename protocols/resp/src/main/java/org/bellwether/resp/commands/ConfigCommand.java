@@ -1,5 +1,7 @@
 package org.bellwether.resp.commands;
 
+import java.util.stream.Collectors;
+import org.bellwether.resp.config.SaveRule;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
@@ -113,7 +115,8 @@ final class ConfigCommand {
         all.put("replica-serve-stale-data",
                 server.config().reads().equals(Consistency.LOCAL) ? "yes" : "no");
         all.put("requirepass", "");
-        all.put("save", "");
+        all.put("save", server.config().conf().saveRules().stream().map(SaveRule::toString)
+                .collect(Collectors.joining(" ")));
         all.put("tcp-keepalive", Long.toString(KeepAlive.SILENCE.toSeconds()));
         // Clients from before Redis 5 and Redis 7 use these names, and CONFIG GET replies with both.
         for (var name : List.copyOf(all.keySet())) {

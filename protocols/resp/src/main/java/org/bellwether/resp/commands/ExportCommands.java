@@ -149,11 +149,18 @@ final class ExportCommands {
 
     private static Export.Request requestOf(Session session, boolean isPartial) {
         var state = session.replica();
-        var format = Objects.requireNonNullElseGet(state.format,
-                () -> formatOf(session.server().node().settings().get(Setting.RDB_FORMAT)));
-        return new Export.Request(ClientLine.remote(session), format,
+        return new Export.Request(ClientLine.remote(session), formatFor(session, isPartial),
                 isPartial ? ExportStreamId.create(clusterOf(session)) : null, state.knowsMark,
                 !state.wantsOnlyFile && state.only == null, state.only);
+    }
+
+    /// Returns null if the data decides. A replica must be able to load each later snapshot too.
+    private static @Nullable RdbFormat formatFor(Session session, boolean isReplica) {
+        if (session.replica().format != null) return session.replica().format;
+        var setting = session.server().node().settings().get(Setting.RDB_FORMAT);
+        return isReplica || !setting.equals(Setting.RDB_FORMAT.defaultValue())
+                ? formatOf(setting)
+                : null;
     }
 
     /// Writes for a thread that may wait.

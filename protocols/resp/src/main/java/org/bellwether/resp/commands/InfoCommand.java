@@ -270,12 +270,14 @@ final class InfoCommand {
         var saves = server.node().saves();
         line("rdb_changes_since_last_save", saves == null ? 0 : saves.unsavedChanges());
         var backups = BackupNote.of(server.store().settings());
-        // A recovered cluster does not follow the old schedule, so its saves do not depend on it.
+        // A copy does not follow the schedule of its original, so its saves do not depend on it.
         if (saves != null && backups != null && !backups.belongsTo(server.store().cluster().id()))
             backups = null;
         boolean isSaving = (saves != null && saves.isInProgress())
                 || (backups != null && backups.isInProgress());
+        var writer = server.node().dumpWriter();
         boolean hasFailed = (saves != null && saves.hasFailed())
+                || (writer != null && writer.breaksRules())
                 || (backups != null && backups.health(server.store()).isFailure());
         line("rdb_bgsave_in_progress", isSaving ? 1 : 0);
         line("rdb_last_save_time", SaveCommands.lastSaveSeconds(server));

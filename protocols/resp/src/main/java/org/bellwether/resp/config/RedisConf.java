@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// The options that a node has only under `bell redis-server`. They are the same for all its ports.
 ///
 /// @param disabledCommands in lower case
-public record RedisConf(@Nullable DumpFile dump, Set<String> disabledCommands) {
-    public static final RedisConf NONE = new RedisConf(null, Set.of());
+public record RedisConf(@Nullable DumpFile dump, List<SaveRule> saveRules,
+        Set<String> disabledCommands) {
+    public static final RedisConf NONE = new RedisConf(null, List.of(), Set.of());
 
     /// The cluster settings that Redis has too.
     public static final List<Setting> SETTINGS = List.of(Setting.ACLLOG_MAX_LEN,

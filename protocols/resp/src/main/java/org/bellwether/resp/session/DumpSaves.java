@@ -151,28 +151,36 @@ public final class DumpSaves {
         return rejectedAfter == SaveNote.of(store).number() || failure() != null;
     }
 
-    /// Returns the time of the files. With a schedule, a save counts once its backup is verified.
+    /// Returns the time of the files. With a schedule, a save counts once its backup is verified. A
+    /// save by a rule says nothing about the files of other members.
     public long lastSaveSeconds() {
         var note = SaveNote.of(store);
-        // Only one of several nodes has the imported file.
-        if (note.number() == 0)
-            return store.cluster().members().size() == 1 ? file.state().seconds() : 0;
+        long ownSeconds = isAlone() && !isRequested() ? file.state().seconds() : 0;
+        if (note.number() == 0) return isAlone() ? file.state().seconds() : 0;
         var backups = BackupNote.of(store.settings());
         boolean awaitsBackup = backups != null
                 && backups.number(BackupNote.Field.FULL_INDEX) < note.backupIndex();
         return awaitsBackup || !unfinished(note).isEmpty()
                 ? note.heldSeconds()
-                : note.savedSeconds();
+                : Math.max(note.savedSeconds(), ownSeconds);
+    }
+
+    private boolean isAlone() {
+        return store.cluster().members().size() == 1;
+    }
+
+    private boolean isRequested() {
+        var mark = file.state().markOf(store.cluster().id());
+        return mark != null && mark.isRequested();
     }
 
     /// Returns the number of revisions that this node's file lacks; at least 1 while another node's
-    /// file is older, because a job may skip its save at 0.
+    /// file may be older, because a job may skip its save at 0.
     public long unsavedChanges() {
-        var mark = file.state().mark();
-        long saved = mark != null && mark.cluster().equals(store.cluster().id().toString())
-                ? mark.revision()
-                : 0;
-        return Math.max(unfinished(SaveNote.of(store)).isEmpty() ? 0 : 1,
-                store.node().revision().number() - saved);
+        var mark = file.state().markOf(store.cluster().id());
+        boolean areAllAlike = unfinished(SaveNote.of(store)).isEmpty()
+                && (isAlone() || isRequested());
+        return Math.max(areAllAlike ? 0 : 1,
+                store.node().revision().number() - (mark == null ? 0 : mark.revision()));
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -18,13 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Does this node's part of a [SaveNote]: it writes the [DumpFile], and reports the result. A node
-/// without such a file has nothing to write. Used on the event loop.
+/// without such a file has nothing to write. It also drives the [RuleSaves]. Used on the event loop.
 public final class DumpWriter {
     private static final Logger log = LoggerFactory.getLogger(DumpWriter.class);
 
     private final RespNode node;
     private final KeyValueStore store;
-    private final Supplier<List<Bytes>> functions;
+    private final DumpRuns runs;
+    /// Null without a file or without rules.
+    private final @Nullable RuleSaves rules;
     private boolean isChangingNote;
     private boolean isWriting;
     /// Whether this process has tried to enter [Stage#WRITING].
@@ -36,7 +39,24 @@ public final class DumpWriter {
     public DumpWriter(RespNode node, Supplier<List<Bytes>> functions) {
         this.node = node;
         this.store = node.store();
-        this.functions = functions;
+        this.runs = new DumpRuns(node, functions);
+        this.rules = node.conf().saveRules().isEmpty()
+                ? null
+                : new RuleSaves(node.conf(), store, runs);
+    }
+
+    void onSecond() {
+        if (rules != null) rules.onSecond();
+    }
+
+    /// Saves as Redis does at a clean stop. The result completes normally, on the loop.
+    public CompletableFuture<Void> saveAtStop() {
+        return rules == null ? CompletableFuture.completedFuture(null) : rules.atStop();
+    }
+
+    /// Whether the file is older than the `save` rules allow.
+    public boolean breaksRules() {
+        return rules != null && rules.hasFailed();
     }
 
     /// Called when the settings have changed, and every second to repeat a failed step.
@@ -86,26 +106,15 @@ public final class DumpWriter {
 
     private void write(DumpFile file, SaveNote note) {
         isWriting = true;
-        var format = Objects
-                .requireNonNull(RdbFormat.named(store.settings().get(Setting.RDB_FORMAT)));
-        var usage = node.usage();
-        long dataBytes = usage == null ? 0 : usage.bytes();
-        var _ = Objects.requireNonNull(node.exports())
-                .withSnapshot(functions, snapshot -> file.replace(snapshot,
-                        new SaveMark(note.cluster(), snapshot.revision().number()), format,
-                        dataBytes))
-                .whenCompleteAsync((_, failure) -> {
-                    if (failure == null)
-                        log.info("saved {}", file.path());
-                    else
-                        log.warn("cannot save {}: {}", file.path(), rootOf(failure).toString());
-                    isWriting = false;
-                    finish(note, failure == null);
-                }, node.loop());
-    }
-
-    private static Throwable rootOf(Throwable failure) {
-        return failure.getCause() == null ? failure : rootOf(failure.getCause());
+        var save = runs.save(file, true);
+        var _ = (rules == null ? save : rules.timed(save)).whenComplete((_, failure) -> {
+            if (failure == null)
+                log.info("saved {}", file.path());
+            else
+                log.warn("cannot save {}: {}", file.path(), DumpRuns.rootOf(failure).toString());
+            isWriting = false;
+            finish(note, failure == null);
+        });
     }
 
     /// A later request needs a later file, so the result does not count for it.

@@ -67,6 +67,7 @@ public final class RespNode {
     private boolean awaitsUpgrade;
     private @Nullable Exports exports;
     private @Nullable DumpSaves saves;
+    private @Nullable DumpWriter dumpWriter;
     private @Nullable PopTracker redelivery;
     private @Nullable MemoryAccount memory;
     private long dataPeakBytes;
@@ -97,6 +98,7 @@ public final class RespNode {
     ///
     /// @param everySecond runs until this is closed
     public void start(DumpWriter writer, Runnable everySecond) {
+        dumpWriter = writer;
         notices.start();
         configure();
         Runnable followSaves = () -> {
@@ -111,6 +113,7 @@ public final class RespNode {
         timer = loop.scheduleAtFixedRate(() -> {
             onSecond();
             followSaves.run();
+            writer.onSecond();
             everySecond.run();
         }, 0, 1, TimeUnit.SECONDS);
         subscriptions.check();
@@ -192,6 +195,11 @@ public final class RespNode {
 
     public RedisConf conf() {
         return ports.isEmpty() ? RedisConf.NONE : ports.getFirst().config().conf();
+    }
+
+    /// Returns null before the start.
+    public @Nullable DumpWriter dumpWriter() {
+        return dumpWriter;
     }
 
     /// Returns null unless the node runs as `bell redis-server`.

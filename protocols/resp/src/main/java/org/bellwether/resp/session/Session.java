@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.api.Read;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -130,6 +131,11 @@ public final class Session implements CommandContext {
     @Override
     public boolean canInspect() {
         return server.has(Capability.INSPECTION);
+    }
+
+    @Override
+    public Read.Plain measure(Bytes key) {
+        return server.has(Capability.MEASUREMENT) ? new Read.Measure(key) : describe(key);
     }
 
     @Override

@@ -51,6 +51,11 @@ public final class CommittedLog {
         return lastIndex() == 0 ? 0 : storage.metadata().stamp().clockMillis();
     }
 
+    /// Returns the version of the rules after the last applied entry.
+    public int rulesVersion() {
+        return storage.metadata().version();
+    }
+
     /// Reads about 1 MiB of committed entries on the disk thread, once the first one is synced.
     ///
     /// @param index at most [#lastIndex]

@@ -296,10 +296,11 @@ public final class StateMaintenance {
     }
 
     /// Begins a backup for which there is no [refusal][#backupRefusal].
-    public Backup backup(Raft raft) {
+    public Backup backup(Raft raft, boolean hasCaKeys) {
         var view = keyView();
-        return backups.begin(view, new SnapshotHead(raft.termAt(storage.appliedIndex()),
-                context.appliedMembership(), view.rows().metadata()));
+        var head = new SnapshotHead(raft.termAt(storage.appliedIndex()),
+                context.appliedMembership(), view.rows().metadata());
+        return backups.begin(view, hasCaKeys ? head : head.withoutCaKeys());
     }
 
     public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,

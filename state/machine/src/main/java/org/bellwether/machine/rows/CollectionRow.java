@@ -1,5 +1,6 @@
 package org.bellwether.machine.rows;
 
+import java.util.function.ToLongFunction;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -81,15 +82,19 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
                 : ByteBuffer.wrap(value.array()).getLong(flagsAt + 1);
     }
 
-    /// Returns an estimate of the size of all rows of the collection.
+    /// Returns an estimate of the size of all rows of the collection, for planning work. It reads no
+    /// block, and is far too high if one element was much longer than the others.
     public long estimatedBytes() {
         if (root.isLeaf()) return root.length();
         return root.size() * Math.max(ELEMENT_BYTES_MIN, 1L << lengthBits >> 1);
     }
 
-    /// @param history see `Keyspace.shown`
-    public Result.Described describe(Versioned history) {
+    /// @param history   see `Keyspace.shown`
+    /// @param treeBytes measures or estimates the blocks; not called for a string
+    public Result.Described describe(Versioned history, ToLongFunction<CollectionRow> treeBytes) {
         return new Result.Described(history, type.redisName(), type.encoding(isLarge),
-                type == ValueType.STRING ? numbers[StringPieces.LENGTH] : estimatedBytes());
+                type == ValueType.STRING
+                        ? numbers[StringPieces.LENGTH]
+                        : treeBytes.applyAsLong(this));
     }
 }

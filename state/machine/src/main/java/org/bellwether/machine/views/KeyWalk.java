@@ -1,5 +1,9 @@
 package org.bellwether.machine.views;
 
+import org.bellwether.machine.rows.CollectionRow;
+import org.bellwether.machine.tree.TreeSample;
+import org.bellwether.machine.tree.Block;
+import java.util.function.ToLongFunction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,18 +18,23 @@ import org.jspecify.annotations.Nullable;
 public final class KeyWalk {
     private static final int SLICE_KEYS = 4_096;
     private static final int SLICE_BYTES = 4 * 1024 * 1024;
+    private static final int SAMPLED_LEAVES = 256;
 
     private final Deque<Location> prefixes;
+    private final boolean measures;
     /// The next key with the first prefix; null before that prefix is begun.
     private @Nullable Bytes from;
 
+    /// The sizes of collections are rough estimates, which cost no reads.
     public KeyWalk(List<Location> prefixes) {
         this.prefixes = new ArrayDeque<>(prefixes);
+        this.measures = false;
     }
 
-    /// Goes through one database, from a key on.
+    /// Goes through one database, from a key on, and measures its collections.
     public KeyWalk(Location first) {
-        this(List.of(new Location(first.database(), Bytes.EMPTY)));
+        this.prefixes = new ArrayDeque<>(List.of(new Location(first.database(), Bytes.EMPTY)));
+        this.measures = true;
         this.from = first.key();
     }
 
@@ -43,6 +52,14 @@ public final class KeyWalk {
         var found = new ArrayList<StoredKey>();
         var now = view.now();
         long[] left = {SLICE_KEYS, SLICE_BYTES};
+        var keyspace = new ViewKeyspace(view.rows());
+        ToLongFunction<CollectionRow> treeBytes = collection -> {
+            if (!measures) return collection.estimatedBytes();
+            var sample = new TreeSample(collection.root(), id -> new Block(keyspace.block(id)),
+                    SAMPLED_LEAVES);
+            left[1] -= sample.readBytes();
+            return sample.bytes();
+        };
         while (!isAtEnd() && left[0] > 0 && left[1] > 0) {
             var prefix = prefixes.getFirst();
             from = view.scanAll(prefix.database(), prefix.key(), from == null ? prefix.key() : from,
@@ -50,7 +67,8 @@ public final class KeyWalk {
                         if (!now.isPast(row.expires())) {
                             found.add(StoredKey.of(prefix.database(), key, row,
                                     prefix.database() == 0 && TraitsRow.isLeased(view.catalog(),
-                                            view.rows()::get, key)));
+                                            view.rows()::get, key),
+                                    treeBytes));
                         }
                         left[1] -= key.length() + row.value().length();
                         return --left[0] > 0 && left[1] > 0;

@@ -1,5 +1,6 @@
 package org.bellwether.machine.views;
 
+import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyStatistics.KeySize;
 import org.bellwether.api.Revision;
@@ -24,16 +25,18 @@ public record StoredKey(KeySize size, Revision modified, long deadline, boolean 
         var row = database == Catalog.NO_DATABASE ? null : rows.get(rowKey);
         if (row == null) return null;
         var key = catalog.keyOf(rowKey);
-        return of(database, key, row, database == 0 && TraitsRow.isLeased(catalog, rows::get, key));
+        return of(database, key, row, database == 0 && TraitsRow.isLeased(catalog, rows::get, key),
+                CollectionRow::estimatedBytes);
     }
 
-    static StoredKey of(int database, Bytes key, Versioned row, boolean isLeased) {
+    static StoredKey of(int database, Bytes key, Versioned row, boolean isLeased,
+            ToLongFunction<CollectionRow> treeBytes) {
         var type = ValueType.STRING;
         long bytes = row.value().length();
         if (CollectionRow.isIn(row)) {
             var collection = CollectionRow.decode(row.value());
             type = collection.type();
-            bytes = collection.describe(row).bytes();
+            bytes = collection.describe(row, treeBytes).bytes();
         }
         return new StoredKey(new KeySize(database, key, type.redisName(),
                 RowTotals.ROW_BYTES + key.length() + bytes), row.modified(), row.expires(),

@@ -44,6 +44,11 @@ public interface PlanContext {
         return canInspect() ? new Read.Inspect(key) : new Read.Describe(key);
     }
 
+    /// Like [#describe], for a command that shows the size of a collection.
+    default Read.Plain measure(Bytes key) {
+        return new Read.Measure(key);
+    }
+
     /// Returns the form of a condition for a command whose reply does not show the old value.
     default Condition withoutValue(Condition condition) {
         return condition instanceof Condition.Absent && canInspect() ? Condition.VACANT : condition;

@@ -121,7 +121,9 @@ public final class ExpiryCommands {
     }
 
     private static CommandPlan ttl(PlanContext context, Arguments arguments) {
-        return expiry(context, arguments, expires -> nearestSecond(millisLeft(context, expires)));
+        return expiry(context, arguments, expires -> Math.max(
+                context.settings().isImporting() ? 1 : 0,
+                nearestSecond(millisLeft(context, expires))));
     }
 
     private static CommandPlan pttl(PlanContext context, Arguments arguments) {
@@ -136,8 +138,10 @@ public final class ExpiryCommands {
         return expiry(context, arguments, LongUnaryOperator.identity());
     }
 
+    /// A key can outlive its time, for long if expiry is held. Scripts that copy keys pass this reply
+    /// to `RESTORE`, where 0 means no expiry.
     private static long millisLeft(PlanContext context, long expires) {
-        return Math.max(0, expires - context.clusterMillis());
+        return Math.max(1, expires - context.clusterMillis());
     }
 
     /// The reply is -2 without the key, and -1 without an expiry.

@@ -1,5 +1,6 @@
 package org.bellwether.redis.key;
 
+import org.bellwether.api.Read;
 import static org.bellwether.redis.command.CommandFlag.READONLY;
 import static org.bellwether.redis.command.Family.KEY;
 
@@ -90,7 +91,11 @@ public final class ObjectCommands {
     }
 
     private static CommandPlan about(PlanContext context, Arguments arguments, Answer answer) {
-        return new CommandPlan(context.describe(arguments.bytes(2)), (result, out) -> {
+        return about(context.describe(arguments.bytes(2)), answer);
+    }
+
+    private static CommandPlan about(Read.Plain read, Answer answer) {
+        return new CommandPlan(read, (result, out) -> {
             switch (result) {
                 case Result.Described collection -> answer.write(collection, out);
                 case Result.Found(var string) -> answer.write(new Result.Described(string,
@@ -105,7 +110,7 @@ public final class ObjectCommands {
         if (arguments.count() != 3 && !sampled) throw CommandError.syntax();
         if (sampled && arguments.integer(4) < 0) throw CommandError.syntax();
         long key = arguments.bytes(2).length();
-        return about(context, arguments, (value, out) -> out
+        return about(context.measure(arguments.bytes(2)), (value, out) -> out
                 .integer(key + value.bytes() + ROW_BYTES));
     }
 }

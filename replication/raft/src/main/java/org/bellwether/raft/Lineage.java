@@ -1,4 +1,4 @@
-package org.bellwether.server.transport;
+package org.bellwether.raft;
 
 import java.util.UUID;
 import org.bellwether.api.ClusterId;
