@@ -41,12 +41,34 @@ const TOKEN = 'bellwether-token';
 let origins = [location.origin];
 
 export class ApiError extends Error {
-  /** @param {number} status 0 if there is no answer @param {string} message */
-  constructor(status, message) {
+  /** @param {number} status 0 if there is no answer @param {string} message @param {string=} code */
+  constructor(status, message, code = '') {
     super(message);
     /** @const {number} */
     this.status = status;
+    /** @const {string} the API's name of the error, or `tls_required` */
+    this.code = code;
   }
+}
+
+/** @param {*} failed @param {number} status @return {boolean} */
+export function hasStatus(failed, status) {
+  return failed instanceof ApiError && failed.status === status;
+}
+
+/** @param {*} failed @param {string} code @return {boolean} */
+export function hasCode(failed, code) {
+  return failed instanceof ApiError && failed.code === code;
+}
+
+/** @param {!Response} response @return {!Promise<!ApiError>} */
+async function errorOf(response) {
+  // A port that requires TLS refuses before it reads the request, and so without JSON.
+  if (response.headers.get('Content-Type') === 'text/plain' && (await response.text().catch(() => '')).includes('TLS only'))
+    return new ApiError(response.status, 'The cluster requires TLS.', 'tls_required');
+  const problem = /** @type {{detail: (string|undefined), code: (string|undefined)}} */ (await response.json().catch(() => ({})));
+  // The text may begin with a name, so it keeps its case.
+  return new ApiError(response.status, `Error: ${problem.detail ?? 'HTTP status ' + response.status}.`, problem.code);
 }
 
 /** @param {!Array<string>} others nodes to ask when the present one fails */
@@ -76,23 +98,22 @@ export function setToken(token) {
 export async function send(method, path, {query = {}, body, headers = {}, signal, timeoutMillis = 20e3} = {}) {
   const pairs = Object.entries(query).filter(([, value]) => value !== undefined).map(([name, value]) => `${name}=${encode(String(value))}`);
   const token = sessionStorage.getItem(TOKEN);
-  const origin = origins[0];
-  let response;
-  try {
-    response = await fetch(origin + path + (pairs.length > 0 ? '?' + pairs.join('&') : ''), {
+  // Only a read may be repeated on another node.
+  for (let tries = method === 'GET' ? origins.length : 1; tries > 0 && !signal?.aborted; tries--) {
+    const origin = origins[0];
+    const response = await fetch(origin + path + (pairs.length > 0 ? '?' + pairs.join('&') : ''), {
       method, body: body && JSON.stringify(body), headers: {...(token ? {'Authorization': 'Token ' + token} : {}), ...headers},
       // With credentials, the browser would ask for a password itself.
       credentials: 'omit', cache: 'no-store', signal: signal ?? AbortSignal.timeout(timeoutMillis),
-    });
-  } catch (unanswered) {
+    }).catch(() => null);
+    if (response) {
+      if (response.ok) return response;
+      if (response.status === 401 && token) setToken(null);
+      throw await errorOf(response);
+    }
     if (origins[0] === origin && !signal?.aborted) origins.push(origins.shift());
-    throw new ApiError(0, 'The node is not responding.' + (method === 'GET' ? '' : ' The change may or may not have happened.'));
   }
-  if (response.ok) return response;
-  if (response.status === 401 && token) setToken(null);
-  const problem = /** @type {{detail: (string|undefined)}} */ (await response.json().catch(() => ({})));
-  const detail = problem.detail ?? `the status is ${response.status}`;
-  throw new ApiError(response.status, detail[0].toUpperCase() + detail.slice(1) + '.');
+  throw new ApiError(0, 'The node is not responding.' + (method === 'GET' ? '' : ' The change may or may not have happened.'));
 }
 
 /**

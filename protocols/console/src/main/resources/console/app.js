@@ -1,9 +1,11 @@
 /** @fileoverview The frame of the console: the login, and the choice of the page. */
-import {alsoUse, ApiError, call, Cluster, patienceMillis, Session, setToken} from './api.js';
+import {alsoUse, call, Cluster, hasStatus, patienceMillis, Session, setToken} from './api.js';
 import {decode, fromText} from './bytes.js';
 import {ClusterPage} from './cluster.js';
+import {LostContact} from './contact.js';
+import {useDevNodes} from './dev.js';
 import {Input, submitted} from './dialog.js';
-import {Verdict} from './health.js';
+import {Verdict, withDown} from './health.js';
 import {KeysPage} from './keys.js';
 import {LoadPage} from './load.js';
 import {UsersPage} from './users.js';
@@ -52,19 +54,22 @@ function Pages({session, controls}) {
   useEvents('hashchange');
   const {page, query} = route();
   const isCalm = useState(true);
+  const dev = useDevNodes(controls);
   const cluster = useLoaded(async () => {
     const next = /** @type {!Cluster} */ (await call('GET', '/v1/cluster', {timeoutMillis: patienceMillis()}));
     if (controls) alsoUse(next.members.map(member => 'http://' + member.addresses['http']));
     isCalm.set(next.leader !== null && next.members.every(member => member.up && !member.catch_up));
     return next;
   }, [], page !== 'cluster' ? 3000 : controls && !isCalm.value ? 300 : 1000);
-  const known = cluster.value;
-  if (!known) return html`<${Problem} text=${cluster.error} />`;
-  const verdict = html`<${Verdict} cluster=${known} error=${cluster.error} />`;
-  if (page === 'load') return html`<${LoadPage} cluster=${known} session=${session} node=${query['node'] ?? session.node} />`;
-  if (page === 'keys') return html`<${KeysPage} session=${session} query=${query} />`;
-  if (page === 'users') return html`<${UsersPage} cluster=${known} session=${session} />`;
-  return html`${verdict}<${ClusterPage} cluster=${known} session=${session} controls=${controls} />`;
+  if (!cluster.value) return html`<${Problem} text=${cluster.error} />`;
+  const stopped = Object.keys(dev?.states ?? {}).filter(name => dev.states[name] !== 'running');
+  const known = withDown(cluster.value, hasStatus(cluster.failure, 0) ? [...stopped, session.node] : stopped);
+  const content = page === 'load' ? html`<${LoadPage} cluster=${known} session=${session} node=${query['node'] ?? session.node} />`
+    : page === 'keys' ? html`<${KeysPage} session=${session} query=${query} />`
+    : page === 'users' ? html`<${UsersPage} cluster=${known} session=${session} />`
+    : html`${!cluster.failure && html`<${Verdict} cluster=${known} />`}
+      <${ClusterPage} cluster=${known} isStale=${Boolean(cluster.failure)} session=${session} dev=${dev} />`;
+  return html`<${LostContact} cluster=${known} home=${session.node} failure=${cluster.failure} />${content}`;
 }
 
 /** @return {!Promise<{session: ?Session, controls: ?string}>} without a session if a login is needed */
@@ -73,7 +78,7 @@ async function start() {
     const {controls} = /** @type {{controls: ?string}} */ (await call('GET', '/ui/dev.json'));
     return {controls, session: await call('GET', '/v1/session')};
   } catch (failed) {
-    if (failed instanceof ApiError && failed.status === 401) return {controls: null, session: null};
+    if (hasStatus(failed, 401)) return {controls: null, session: null};
     throw failed;
   }
 }

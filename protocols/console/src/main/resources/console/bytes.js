@@ -33,6 +33,23 @@ function digits(bytes, before) {
   return bytes.split('').map(byte => before + byte.charCodeAt(0).toString(16).padStart(2, '0')).join('');
 }
 
+/** @param {string} part a match of [CHARACTER] @param {boolean} keepsLines @return {boolean} */
+function isEscaped(part, keepsLines) {
+  return !(keepsLines && (part === '\n' || part === '\t')) && (part.length === 1 || HIDDEN.test(toText(part)));
+}
+
+/**
+ * Returns what [show] does, in pieces. Those at odd indexes are the escapes.
+ * @param {string} bytes
+ * @param {boolean} keepsLines
+ * @return {!Array<string>}
+ */
+export function pieces(bytes, keepsLines) {
+  // The text itself has no NUL, because that is escaped.
+  return bytes.replace(CHARACTER, part => isEscaped(part, keepsLines) ? `\0${digits(part, '\\x')}\0` : toText(part))
+    .replace(/\0\0/g, '').split('\0');
+}
+
 /**
  * Returns the bytes as text. Invalid bytes and invisible characters are escaped, as in `\x00`.
  * @param {string} bytes
@@ -40,10 +57,7 @@ function digits(bytes, before) {
  * @return {string}
  */
 export function show(bytes, keepsLines = false) {
-  return bytes.replace(CHARACTER, part => {
-    if (keepsLines && (part === '\n' || part === '\t')) return part;
-    return part.length === 1 || HIDDEN.test(toText(part)) ? digits(part, '\\x') : toText(part);
-  });
+  return pieces(bytes, keepsLines).join('');
 }
 
 /** @param {string} bytes @param {number} count of those that are shown @return {string} */
@@ -51,9 +65,14 @@ export function beginning(bytes, count) {
   return show(bytes.slice(0, count)) + (bytes.length > count ? '…' : '');
 }
 
-/** @param {string} bytes @return {boolean} whether a text field shows them, and gives them back unchanged */
+/** @param {string} bytes @return {boolean} whether they have lines, and each ends with CRLF */
+export function hasCrlf(bytes) {
+  return bytes.includes('\r\n') && !/[\r\n]/.test(bytes.replace(/\r\n/g, ''));
+}
+
+/** @param {string} bytes @return {boolean} whether a text field shows them, and changes at most each CRLF to LF */
 export function isText(bytes) {
-  return fromText(show(bytes, true)) === bytes;
+  return pieces(hasCrlf(bytes) ? bytes.replace(/\r/g, '') : bytes, true).length === 1;
 }
 
 /** @param {string} bytes @return {string} */
@@ -77,7 +96,7 @@ export function hexDump(bytes, offset) {
 /**
  * Indents JSON without parsing its numbers, which would lose digits.
  * @param {string} bytes
- * @return {?string} null unless they are an object or an array
+ * @return {?string} bytes; null unless they are an object or an array
  */
 export function indentedJson(bytes) {
   try {
@@ -87,13 +106,13 @@ export function indentedJson(bytes) {
   }
   let depth = 0;
   const line = () => '\n' + '  '.repeat(Math.min(depth, 40));
-  return show(bytes.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, token => {
+  return bytes.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, token => {
     if (token === '{' || token === '[') depth++;
     if (token === '}' || token === ']') depth--;
     if ('{[,'.includes(token) && token.length === 1) return token + line();
     if (token === '}' || token === ']') return line() + token;
     return token === ':' ? ': ' : token.trim();
-  }), true);
+  });
 }
 
 /** @param {string} bytes @return {string} for a URL */

@@ -1,6 +1,7 @@
 /** @fileoverview Shows the changes of a prefix as they happen. It resumes after a broken connection. */
 import {ApiError, send} from './api.js';
-import {beginning, field, show} from './bytes.js';
+import {field} from './bytes.js';
+import {marked, markedBeginning} from './data.js';
 import {size} from './format.js';
 import {html, messageOf, Problem, sleep, Table, useEffect, useState} from './view.js';
 
@@ -64,11 +65,11 @@ export function Changes({prefix, linkTo}) {
   }, []);
   return html`
     <section aria-label="Changes">
-      <div class="row spread"><h2>Changes of ${prefix ? html`<span class="data">${show(prefix)}</span>` : 'all keys'}</h2>
+      <div class="row spread"><h2>Changes of ${prefix ? html`<span class="data">${marked(prefix)}</span>` : 'all keys'}</h2>
         <span class="tag ${isReady.value ? 'good' : 'warn'}">${isReady.value ? 'live' : 'not connected'}</span></div>
       <${Problem} text=${problem.value} />
       <${Table} columns=${['#revision', 'event', '$key', '$value']} empty="Nothing has changed yet." rows=${shown.value.map(change => [
-        change.revision, change.cause, html`<a href=${linkTo(field(change, 'key'))}>${beginning(field(change, 'key'), 200)}</a>`,
-        change.value_bytes ? size(change.value_bytes) : beginning(field({...change, 'value': change['value']?.slice(0, 101)}, 'value'), 100)])} />
+        change.revision, change.cause, html`<a href=${linkTo(field(change, 'key'))}>${markedBeginning(field(change, 'key'), 200)}</a>`,
+        change.value_bytes ? size(change.value_bytes) : markedBeginning(field({...change, 'value': change['value']?.slice(0, 101)}, 'value'), 100)])} />
     </section>`;
 }

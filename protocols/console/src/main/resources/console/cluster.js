@@ -1,7 +1,8 @@
 /** @fileoverview The page of the nodes, their events, backups and imports. */
 import {call, Cluster, Integrity, Member, patienceMillis, Session} from './api.js';
+import {Backups} from './backups.js';
 import {fromText} from './bytes.js';
-import {DevButtons, DevLoad, useDevNodes} from './dev.js';
+import {DevButtons, DevLoad, DevNodes, Fault} from './dev.js';
 import {ask} from './dialog.js';
 import {clock, count, counted, duration, size} from './format.js';
 import {corruptionOf, toneOf, TROUBLES} from './health.js';
@@ -29,14 +30,14 @@ function remove(member) {
     perform: () => call('DELETE', '/v1/cluster/members/' + member.id)});
 }
 
-/** @param {!Cluster} cluster @param {boolean} isDev */
-function invite(cluster, isDev) {
+/** @param {!Cluster} cluster @param {?DevNodes} dev */
+function invite(cluster, dev) {
   const contacts = cluster.members.filter(member => member.up).slice(0, 3).map(member => member.addresses['http']).join(',');
   const isOpen = cluster.security === 'off';
   ask({title: 'Invite a node', verb: isOpen ? 'Show the command' : 'Create a token',
     text: isOpen ? 'A new node joins with one command.' : 'The token lets one node join, within 24 hours.',
     perform: async () => {
-      if (isDev) return 'bell dev add';
+      if (dev) return dev.addCommand();
       if (isOpen) return `bell serve --join ${contacts} --dir DIR --http HOST:PORT --peer HOST:PORT --resp HOST:PORT`;
       const {token} = /** @type {{token: string}} */ (await call('POST', '/v1/invitations', {query: {'expires': '24h', 'once': 'true'}}));
       return `BELLWETHER_TOKEN=${token} bell serve --join ${contacts}`;
@@ -95,27 +96,8 @@ function Events({situation}) {
       <h2>Events <span class="quiet">as seen by this node</span></h2>
       <ol class="timeline scroll" tabindex="0">${events.value?.map((/** !ClusterEvent */ event) => html`
         <li class=${GOOD_EVENTS.includes(event.kind) ? 'good' : BAD_EVENTS.includes(event.kind) ? 'bad' : ''}>
-          <time>${event.time ? clock(event.time) : 'time unknown'}</time>${event.text}</li>`)}</ol>
+          ${event.time ? html`<time>${clock(event.time)}</time>` : html`<time title="This node has read it from the log, which has no time for it">earlier</time>`}${event.text}</li>`)}</ol>
       ${!events.value && html`<${Problem} text=${events.error} />`}
-    </section>`;
-}
-
-/** @param {{cluster: !Cluster, isAdmin: boolean}} props @return {*} */
-function Backups({cluster: {backup}, isAdmin}) {
-  const takeOne = () => ask({title: 'Take a backup now?', verb: 'Take a backup',
-    text: 'A replica uploads it to the backup location, and verifies it. Writes continue.', perform: () => call('POST', '/v1/backups')});
-  const schedule = () => ask({title: 'Enable daily backups?', verb: 'Enable backups',
-    text: 'The first backup starts now. The log is uploaded too, for point-in-time recovery. A directory must be shared by all nodes.',
-    fields: [{name: 'to', label: 'Absolute path of a directory, or s3://BUCKET/PATH', kind: 'text'}],
-    perform: values => call('PUT', '/v1/backups', {body: {'to': values['to']}})});
-  return html`
-    <section>
-      <div class="row spread"><h2>Backups</h2>
-        ${isAdmin && html`<button class="small" disabled=${backup?.in_progress} onClick=${backup ? takeOne : schedule}>Take a backup</button>`}</div>
-      ${!backup ? html`<p>No backups are scheduled.</p>` : html`
-        <p>${backup.age_ms === null ? 'No backup has been verified yet.' : `The last verified backup is ${duration(backup.age_ms)} old.`}
-          ${' '}<span class=${backup.health === 'healthy' ? 'tag good' : 'tag warn'}>${backup.health}</span></p>
-        ${backup.in_progress && html`<label>A backup is in progress<progress /></label>`}`}
     </section>`;
 }
 
@@ -132,22 +114,28 @@ function Import({cluster}) {
     </section>`;
 }
 
-/** @param {{cluster: !Cluster, session: !Session, controls: ?string}} props @return {*} */
-export function ClusterPage({cluster, session, controls}) {
-  const dev = useDevNodes(controls);
+/** @param {{cluster: !Cluster, isStale: boolean, session: !Session, dev: ?DevNodes}} props @return {*} */
+export function ClusterPage({cluster, isStale, session, dev}) {
   const hasLoad = useState(false);
+  const fault = useState(/** @type {?Fault} */ (null));
+  const onFault = (/** !Fault */ next) => {
+    fault.set(next);
+    hasLoad.set(true);
+  };
+  const mayManage = session.admin && !isStale;
+  const lastSeen = isStale && html` <span class="quiet">as last seen</span>`;
   const members = [...cluster.members].sort((one, other) => one.name.localeCompare(other.name, 'en', {numeric: true}));
   return html`
-    <div class="split">
-      <section><h2>Term ${cluster.term}</h2><${Picture} cluster=${{...cluster, members}} /></section>
+    <div class=${isStale ? 'split stale' : 'split'}>
+      <section><h2>Term ${cluster.term}${lastSeen}</h2><${Picture} cluster=${{...cluster, members}} /></section>
       <section>
-        <div class="row spread"><h2>Nodes</h2>
-          ${session.admin && html`<button class="small" onClick=${() => invite(cluster, controls !== null)}>Invite a node</button>`}</div>
+        <div class="row spread"><h2>Nodes${lastSeen}</h2>
+          ${mayManage && html`<button class="small" onClick=${() => invite(cluster, dev)}>Invite a node</button>`}</div>
         <ul class="nodes">${members.map(member => html`
-          <${Node} key=${member.id} member=${member} isAdmin=${session.admin}>
-            ${dev && html`<${DevButtons} dev=${dev} name=${member.name} isUp=${member.up} onFault=${() => hasLoad.set(true)} />`}
+          <${Node} key=${member.id} member=${member} isAdmin=${mayManage}>
+            ${dev && html`<${DevButtons} dev=${dev} name=${member.name} isUp=${member.up} onFault=${onFault} />`}
           <//>`)}</ul>
-        ${dev && html`<${DevLoad} isOn=${hasLoad} />`}
+        ${dev && html`<${DevLoad} isOn=${hasLoad} fault=${fault} />`}
       </section>
     </div>
     ${session.read.length > 0 && html`<${Queues} />`}

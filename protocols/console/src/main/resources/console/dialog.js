@@ -8,9 +8,9 @@ import {html, messageOf, Problem, useEffect, useState} from './view.js';
 export let Field;
 
 /**
- * `perform` gets the values of the fields. If it returns a text, the dialog shows that.
+ * `perform` gets the values of the fields, and a signal that the dialog has closed. If it returns a text, the dialog shows that.
  * @typedef {{title: string, text: (string|undefined), verb: string, isDangerous: (boolean|undefined),
- *     fields: (!Array<!Field>|undefined), perform: function(!Object<string, string>): !Promise<*>}}
+ *     fields: (!Array<!Field>|undefined), perform: function(!Object<string, string>, !AbortSignal): !Promise<*>}}
  */
 export let Question;
 
@@ -19,12 +19,14 @@ export function ask(question) {
   const opener = document.activeElement;
   const dialog = /** @type {!HTMLDialogElement} */ (document.body.appendChild(document.createElement('dialog')));
   dialog.setAttribute('aria-label', question.title);
+  const closing = new AbortController();
   dialog.addEventListener('close', () => {
+    closing.abort();
     preact.render(null, dialog);
     dialog.remove();
     opener?.focus();
   });
-  preact.render(html`<${Form} question=${question} dialog=${dialog} />`, dialog);
+  preact.render(html`<${Form} question=${question} dialog=${dialog} closed=${closing.signal} />`, dialog);
   dialog.showModal();
   const first = /** @type {?HTMLInputElement} */ (dialog.querySelector('input[type=text]'));
   first?.setSelectionRange(first.value.length, first.value.length);
@@ -52,8 +54,8 @@ export function submitted(event) {
   return Object.fromEntries(new FormData(/** @type {!HTMLFormElement} */ (event.target)));
 }
 
-/** @param {{question: !Question, dialog: !HTMLDialogElement}} props @return {*} */
-function Form({question, dialog}) {
+/** @param {{question: !Question, dialog: !HTMLDialogElement, closed: !AbortSignal}} props @return {*} */
+function Form({question, dialog, closed}) {
   const isBusy = useState(false);
   const error = useState('');
   const result = useState('');
@@ -66,8 +68,9 @@ function Form({question, dialog}) {
     const values = submitted(event);
     if (isBusy.value) return;
     isBusy.set(true);
+    error.set('');
     try {
-      const answer = await question.perform(values);
+      const answer = await question.perform(values, closed);
       if (typeof answer === 'string') result.set(answer);
       else dialog.close();
     } catch (failed) {
@@ -87,7 +90,7 @@ function Form({question, dialog}) {
       ${question.fields?.map(field => html`<${Input} field=${field} />`)}
       <${Problem} text=${error.value} />
       <div class="row">
-        <button type="button" onClick=${() => dialog.close()}>Cancel</button>
+        <button type="button" onClick=${() => dialog.close()}>${isBusy.value ? 'Close' : 'Cancel'}</button>
         <button class=${question.isDangerous ? 'main danger' : 'main'} aria-busy=${isBusy.value}>${question.verb}${isBusy.value && '…'}</button>
       </div>
     </form>`;

@@ -1,13 +1,7 @@
-/** @fileoverview Changes a key, but only if it is still as the page shows it. */
-import {ApiError, call} from './api.js';
-import {beginning, field, fromHex, fromText, isText, toHex, toText} from './bytes.js';
+/** @fileoverview The dialogs that change a key. */
+import {beginning, field, fromHex, fromText, hasCrlf, isText, toHex, toText} from './bytes.js';
 import {ask, Field} from './dialog.js';
-
-/**
- * A key as the page shows it. A new one has the revision 0.
- * @typedef {{database: number, key: string, type: string, revision: number, mayWrite: boolean, reload: function()}}
- */
-export let Target;
+import {add, create, deleting, replacing, Target, writeAtAnyRevision} from './writes.js';
 
 /** @const {!Object<string, !Array<string>>} the parts of an element of each type */
 const PARTS = {'string': ['value'], 'hash': ['field', 'value'], 'list': ['value'], 'set': ['member'], 'zset': ['member', 'score'],
@@ -25,59 +19,77 @@ function ttlOf(typed) {
   return `${Number(parts[1]) * UNIT_SECONDS[parts[2]]}s`;
 }
 
-/** @param {!Target} target @param {string} method @param {!Object=} body @return {!Promise<void>} */
-async function write({database, key, revision, reload}, method, body) {
-  try {
-    await call(method, '/v1/keys/contents', {query: {'database': database, 'key': key}, body,
-      headers: revision === 0 ? {'If-None-Match': '*'} : {'If-Match': `"${revision}"`}});
-  } catch (failed) {
-    if (!(failed instanceof ApiError && failed.status === 412)) throw failed;
-    if (revision === 0) throw new Error('This key already exists. Nothing was changed.');
-    reload();
-    throw new Error('Another client has changed this key since you opened it. Nothing was changed. Cancel to see its new contents.');
-  }
-  reload();
-}
-
 /** @param {!Object} element @return {!Object} the fields of a request that name it */
 function nameOf(element) {
   const names = ['index', 'id', 'field', 'field_b64', 'member', 'member_b64'];
   return Object.fromEntries(Object.entries(element).filter(([name]) => names.includes(name) && !(name === 'index' && 'score' in element)));
 }
 
-/**
- * @param {!Target} target
- * @param {?Object} element null to add one
- * @param {string=} ttl of a new key
- */
-export function editElement(target, element, ttl) {
-  const names = element ? PARTS[target.type].slice(-1) : PARTS[target.type];
-  const before = element ? field(element, names[0]) : '';
-  const isHex = !isText(before);
-  const /** !Array<!Field> */ fields = names.map(name => ({name, label: name[0].toUpperCase() + name.slice(1) + (isHex ? ', in hexadecimal digits' : ''),
-    kind: name === 'value' ? 'lines' : 'text', value: isHex ? toHex(before) : toText(before)}));
-  ask({title: `${element ? 'Edit' : target.revision === 0 ? 'Create' : 'Add to'} ${beginning(target.key, 200)}`, verb: 'Save', fields,
-    perform: async values => write(target, 'POST', {'type': target.type, 'ttl': ttl, ...nameOf(element ?? {}),
-      ...Object.fromEntries(names.map(name => [name + '_b64', btoa(isHex ? fromHex(values[name]) : fromText(values[name]))]))})});
+/** @param {string} type @param {!Object} element @return {string} its field, index, member or ID */
+export function idOf(type, element) {
+  return type === 'list' ? String(element['index']) : field(element, type === 'hash' ? 'field' : type === 'stream' ? 'id' : 'member');
 }
 
-/** @param {!Target} target @param {!Object} element @param {string} label */
-export function removeElement(target, element, label) {
-  ask({title: `Remove ${label}?`, text: 'This cannot be undone.', verb: 'Remove', isDangerous: true,
-    perform: () => write(target, 'POST', {'type': target.type, ...nameOf(element), 'remove': true})});
+/** @param {!Target} target @param {!Object} element @return {string} such as `the field name of user:1` */
+function describe({type, key}, element) {
+  const noun = {'hash': 'the field', 'list': 'element', 'stream': 'the entry'}[type] ?? 'the member';
+  return (type === 'string' ? '' : `${noun} ${beginning(idOf(type, element), 100)} of `) + beginning(key, 200);
+}
+
+/** @param {string} name of a part @param {string} value @param {string} note @return {!Field} */
+function fieldOf(name, value, note) {
+  return {name, label: name[0].toUpperCase() + name.slice(1) + note, kind: name === 'value' ? 'lines' : 'text', value};
+}
+
+/** @param {!Target} target @param {string=} ttl of a new key */
+export function addElement(target, ttl) {
+  const names = PARTS[target.type];
+  const isNew = target.revision === 0;
+  ask({title: `${isNew ? 'Create' : 'Add to'} ${beginning(target.key, 200)}`, verb: 'Save', fields: names.map(name => fieldOf(name, '', '')),
+    perform: values => {
+      const body = {'type': target.type, 'ttl': ttl, ...Object.fromEntries(names.map(name => [name + '_b64', btoa(fromText(values[name]))]))};
+      return isNew ? create(target, body).then(target.reload) : add(target, body).finally(target.reload);
+    }});
+}
+
+/** @param {!Target} target @param {!Object} element for a string, its page */
+export function editElement(target, element) {
+  const [name] = PARTS[target.type].slice(-1);
+  const before = field(element, name);
+  const isHex = !isText(before);
+  const keepsCrlf = !isHex && hasCrlf(before);
+  const replace = replacing(target, target.type === 'string' ? undefined : idOf(target.type, element), before, 'Save');
+  ask({title: `Edit ${describe(target, element)}`, verb: 'Save',
+    fields: [isHex ? fieldOf(name, toHex(before), ', in hexadecimal digits') : fieldOf(name, toText(before), keepsCrlf ? ', whose lines end with CRLF' : '')],
+    perform: async values => {
+      const bytes = isHex ? fromHex(values[name]) : fromText(keepsCrlf ? values[name].replace(/\r?\n/g, '\r\n') : values[name]);
+      await replace({'type': target.type, ...nameOf(element), [name + '_b64']: btoa(bytes)}).finally(target.reload);
+    }});
+}
+
+/** @param {!Target} target @param {!Object} element */
+export function removeElement(target, element) {
+  const hasValue = target.type === 'hash' || target.type === 'list';
+  const value = field(element, 'value');
+  const remove = hasValue ? replacing(target, idOf(target.type, element), 'value_bytes' in element ? null : value, 'Remove')
+    : (/** !Object */ body) => writeAtAnyRevision(target, body);
+  ask({title: `Remove ${describe(target, element)}?`, verb: 'Remove', isDangerous: true,
+    text: (hasValue ? `Its value is “${beginning(value, 200)}”. ` : '') + 'This cannot be undone.',
+    perform: () => remove({'type': target.type, ...nameOf(element), 'remove': true}).finally(target.reload)});
 }
 
 /** @param {!Target} target @param {(number|undefined)} expires */
 export function editTtl(target, expires) {
   const value = expires ? String(Math.max(1, Math.ceil((expires - Date.now()) / 1000))) : '';
   ask({title: `TTL of ${beginning(target.key, 200)}`, verb: 'Save', fields: [{name: 'ttl', label: TTL_LABEL, kind: 'text', value}],
-    perform: async values => write(target, 'POST', {'ttl': ttlOf(values['ttl'])})});
+    perform: async values => writeAtAnyRevision(target, {'ttl': ttlOf(values['ttl'])}).finally(target.reload)});
 }
 
-/** @param {!Target} target @param {function()} done */
-export function deleteKey(target, done) {
+/** @param {!Target} target */
+export function deleteKey(target) {
+  const remove = deleting(target);
   ask({title: `Delete ${beginning(target.key, 200)}?`, text: 'The key is deleted on all nodes. This cannot be undone.', verb: 'Delete', isDangerous: true,
-    perform: () => write(target, 'DELETE').then(done)});
+    perform: () => remove().finally(target.reload)});
 }
 
 /** @param {number} database @param {string} prefix @param {function(string)} done gets the key */
@@ -90,6 +102,6 @@ export function createKey(database, prefix, done) {
       if (!key) throw new Error('The key is empty.');
       const ttl = ttlOf(values['ttl']);
       // After this dialog has closed.
-      setTimeout(() => editElement({database, key, type: values['type'], revision: 0, mayWrite: true, reload: () => done(key)}, null, ttl));
+      setTimeout(() => addElement({database, key, type: values['type'], revision: 0, mayWrite: true, reload: () => done(key)}, ttl));
     }});
 }

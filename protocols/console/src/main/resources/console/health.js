@@ -33,6 +33,7 @@ function judge(cluster) {
   const down = cluster.members.filter(member => !member.up);
   const troubled = cluster.members.find(member => member.up && member.troubles.length > 0);
   const corrupt = cluster.members.find(member => member.up && corruptionOf(member) !== '');
+  const full = cluster.members.find(member => member.id === cluster.leader && member.troubles.includes('disk_full'));
   const behind = cluster.members.find(member => member.up && member.catch_up);
   const more = down.some(member => member.voter) ? 'more ' : '';
   const margin = cluster.failures_tolerated > 0 ? `${counted(cluster.failures_tolerated, more + 'node')} can fail without an outage.`
@@ -45,6 +46,7 @@ function judge(cluster) {
     return ['bad', `${corrupt.name} has found corruption.`,
       'It repairs itself if it can. If this lasts, take a backup before you restart it. Check its disk and memory.'];
   }
+  if (full) return ['bad', `The disk of the leader ${full.name} is full, so it refuses writes.`, TROUBLES['disk_full'][1]];
   if (down.length > 0)
     return ['warn', areDown(down) + '.', `${margin} Start ${down.length === 1 ? 'it' : 'them'} again, or join a new node and remove the old one.`];
   if (troubled) {
@@ -61,14 +63,29 @@ function judge(cluster) {
   return cluster.warnings.length > 0 ? ['warn', 'All nodes are up, with warnings.', margin] : ['good', 'The cluster is healthy.', margin];
 }
 
-/** @param {{cluster: !Cluster, error: string}} props @return {*} */
-export function Verdict({cluster, error}) {
-  const [tone, finding, advice] = error ? ['bad', error, 'This page shows its last response. Open the console of another node:'] : judge(cluster);
-  const notes = error ? cluster.members.filter(member => !member.addresses['http'].endsWith(':0')).map(member =>
-    html`<a href=${`${location.protocol}//${member.addresses['http']}/ui`}>${member.name}</a>`) : cluster.warnings;
+/**
+ * Returns the cluster with nodes that are known to be down, which it reports only after seconds of silence.
+ * @param {!Cluster} cluster
+ * @param {!Array<string>} names
+ * @return {!Cluster}
+ */
+export function withDown(cluster, names) {
+  if (names.length === 0) return cluster;
+  const members = cluster.members.map(member =>
+    member.up && names.includes(member.name) ? {...member, up: false, heard_ms: null, catch_up: null} : member);
+  const voters = members.filter(member => member.voter);
+  const spare = voters.filter(member => member.up).length - Math.floor(voters.length / 2) - 1;
+  const leads = members.some(member => member.id === cluster.leader && member.up);
+  return /** @type {!Cluster} */ ({...cluster, members, leader: leads ? cluster.leader : null,
+    failures_tolerated: Math.max(0, Math.min(spare, cluster.failures_tolerated))});
+}
+
+/** @param {{cluster: !Cluster}} props @return {*} */
+export function Verdict({cluster}) {
+  const [tone, finding, advice] = judge(cluster);
   return html`
     <div class="verdict ${tone}">
       <p role="status"><strong>${finding}</strong> ${advice}</p>
-      ${notes.length > 0 && html`<ul>${notes.map(note => html`<li>${note}</li>`)}</ul>`}
+      ${cluster.warnings.length > 0 && html`<ul>${cluster.warnings.map(warning => html`<li>${warning}</li>`)}</ul>`}
     </div>`;
 }

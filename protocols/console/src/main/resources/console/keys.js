@@ -1,8 +1,9 @@
 /** @fileoverview The page of the keys: a tree of one database, beside one key or the changes of a prefix. */
-import {call, Session} from './api.js';
-import {beginning, encode, field, fromText, show, toText} from './bytes.js';
+import {call, hasStatus, Session} from './api.js';
+import {encode, field, fromText, toText} from './bytes.js';
 import {Changes} from './changes.js';
 import {Contents} from './contents.js';
+import {marked, markedBeginning} from './data.js';
 import {submitted} from './dialog.js';
 import {createKey} from './edits.js';
 import {html, Problem, useLoaded, useState} from './view.js';
@@ -12,6 +13,13 @@ let Place;
 
 /** @typedef {{keys: !Array<{type: string}>, prefixes: !Array<!Object>, next: (string|undefined)}} */
 let Page;
+
+/**
+ * The pages of a folder so far. `queries` are those that have more, and `cursor` continues the first of them.
+ * @typedef {{round: number, pages: number, types: !Map<string, string>, prefixes: !Set<string>, queries: !Array<!Object>,
+ *     cursor: (string|undefined)}}
+ */
+let Listing;
 
 const DATABASES = 16;
 /** A search stops after this many pages without a match, so that a forgotten tab does not scan a large database. */
@@ -24,14 +32,33 @@ function placeOf(database, typed) {
   return {database, prefix: literal.replace(/\\([^])/g, '$1'), match: typed, key: ''};
 }
 
-/** @param {!Place} place @param {string} prefix @param {(string|undefined)} cursor @return {!Promise<!Page>} */
-async function loadPage({database, match}, prefix, cursor) {
-  const query = {'database': database, 'prefix': prefix, 'limit': 100, ...(match ? {'match': match} : {'separators': ':/'})};
-  for (let pages = 1; ; pages++) {
-    const page = /** @type {!Page} */ (await call('GET', '/v1/keys', {query: {...query, 'cursor': cursor}}));
-    if (!match || !page.next || page.keys.length > 0 || pages === EMPTY_PAGES_MAX) return page;
+/** @param {!Place} place @param {string} prefix @param {number} round @return {!Listing} one without pages */
+function listingOf({database, prefix: searched, match}, prefix, round) {
+  // A name such as `list[0]` looks like a pattern, and does not match itself. So a pattern also counts as a prefix.
+  const queries = !match ? [{'prefix': prefix, 'separators': ':/'}]
+    : [...(prefix === searched ? [{'prefix': match}] : []), {'prefix': prefix, 'match': match}];
+  return {round, pages: 0, types: new Map(), prefixes: new Set(), cursor: undefined,
+    queries: queries.map(query => ({...query, 'database': database, 'limit': 100}))};
+}
+
+/** @param {!Listing} before @return {!Promise<!Listing>} */
+async function withNextPage(before) {
+  const types = new Map(before.types);
+  const prefixes = new Set(before.prefixes);
+  let {queries, cursor} = before;
+  for (let requests = 0; queries.length > 0 && requests < EMPTY_PAGES_MAX; requests++) {
+    const page = /** @type {!Page} */ (await call('GET', '/v1/keys', {query: {...queries[0], 'cursor': cursor}}).catch(failed => {
+      // The user may be allowed to read the matches of a pattern, but not the names that begin with it.
+      if (queries.length > 1 && hasStatus(failed, 403)) return {keys: [], prefixes: []};
+      throw failed;
+    }));
+    page.keys.forEach(each => types.set(field(each, 'key'), each.type));
+    page.prefixes.forEach(each => prefixes.add(field(each, 'prefix')));
     cursor = page.next;
+    if (!cursor) queries = queries.slice(1);
+    else if (page.keys.length + page.prefixes.length > 0) break;
   }
+  return {round: before.round, pages: before.pages + 1, types, prefixes, queries, cursor};
 }
 
 /** @param {!Place} place @param {string} key the one to choose there; empty for none @return {string} */
@@ -44,34 +71,41 @@ function Folder({place, prefix, label, round}) {
   const isOpen = useState(place.key.startsWith(prefix));
   return html`
     <li>
-      <button class="folder" aria-expanded=${isOpen.value} onClick=${() => isOpen.set(!isOpen.value)}><span class="data">${show(label)}</span></button>
+      <button class="folder" aria-expanded=${isOpen.value} onClick=${() => isOpen.set(!isOpen.value)}><span class="data">${marked(label)}</span></button>
       ${isOpen.value && html`<ul class="tree"><${Entries} place=${place} prefix=${prefix} cut=${prefix.length} round=${round} /></ul>`}
     </li>`;
 }
 
 /**
- * One page of a folder, and the way to the next one.
- * @param {{place: !Place, prefix: string, cut: number, round: number, cursor: (string|undefined)}} props
- *     `cut` bytes of each name are left out, and another `round` loads the page again
+ * The first pages of a folder, and the way to the next one.
+ * @param {{place: !Place, prefix: string, cut: number, round: number}} props
+ *     `cut` bytes of each name are left out, and another `round` loads all pages again
  * @return {*}
  */
-function Entries({place, prefix, cut, round, cursor}) {
-  const loaded = useLoaded(() => loadPage(place, prefix, cursor), [place.database, prefix, cursor, round]);
-  const showsMore = useState(false);
-  const page = /** @type {?Page} */ (loaded.value);
-  if (!page) return html`<li class=${loaded.error ? '' : 'quiet'}><${Problem} text=${loaded.error} />${!loaded.error && 'Loading…'}</li>`;
+function Entries({place, prefix, cut, round}) {
+  const clicks = useState(0);
+  const wanted = useState(1);
+  const loaded = useLoaded(async before => {
+    let listing = before?.round === round ? before : listingOf(place, prefix, round);
+    while (listing.pages < wanted.value && listing.queries.length > 0) listing = await withNextPage(listing);
+    return listing;
+  }, [place.database, prefix], 0, [round, clicks.value]);
+  const listing = /** @type {?Listing} */ (loaded.value);
+  const problem = loaded.error && html`<li><${Problem} text=${loaded.error} /></li>`;
+  if (!listing) return problem || html`<li class="quiet">Loading…</li>`;
+  const hasMore = listing.queries.length > 0;
+  const showMore = () => {
+    wanted.set(listing.pages + 1);
+    clicks.set(clicks.value + 1);
+  };
   return html`
-    ${page.prefixes.map(each => field(each, 'prefix')).map(name => html`
-      <${Folder} key=${name} place=${place} prefix=${name} label=${name.slice(cut)} round=${round} />`)}
-    ${page.keys.map(each => {
-      const key = field(each, 'key');
-      return html`<li><a href=${addressOf(place, key)} aria-current=${key === place.key}>
-        <span class="data">${beginning(key.slice(cut) || key, 300)}</span><span class="tag">${each.type}</span></a></li>`;
-    })}
-    ${page.keys.length + page.prefixes.length === 0 && !showsMore.value && html`
-      <li class="quiet">${page.next ? 'No match so far.' : cursor ? 'No more keys.' : 'No keys found.'}</li>`}
-    ${page.next && (showsMore.value ? html`<${Entries} place=${place} prefix=${prefix} cut=${cut} round=${round} cursor=${page.next} />`
-      : html`<li><button class="small" onClick=${() => showsMore.set(true)}>More</button></li>`)}`;
+    ${[...listing.prefixes].map(name => html`<${Folder} key=${name} place=${place} prefix=${name} label=${name.slice(cut)} round=${round} />`)}
+    ${[...listing.types].map(([key, type]) => html`
+      <li key=${key}><a href=${addressOf(place, key)} aria-current=${key === place.key}>
+        <span class="data">${markedBeginning(key.slice(cut) || key, 300)}</span><span class="tag">${type}</span></a></li>`)}
+    ${listing.types.size + listing.prefixes.size === 0 && html`<li class="quiet">${hasMore ? 'No match so far.' : 'No keys found.'}</li>`}
+    ${problem}
+    ${hasMore && html`<li><button class="small" onClick=${showMore}>More</button></li>`}`;
 }
 
 /** @param {{session: !Session, query: !Object<string, string>}} props @return {*} */

@@ -1,7 +1,8 @@
 /** @fileoverview The page of one node's load: charts, commands, the slow log, busy keys and clients. */
 import {call, Cluster, Session} from './api.js';
-import {beginning, encode, field, fromText, show, toText} from './bytes.js';
+import {encode, field, fromText, toText} from './bytes.js';
 import {Chart} from './chart.js';
+import {marked, markedBeginning} from './data.js';
 import {clock, count, duration, size} from './format.js';
 import {html, messageOf, Problem, Table, useLoaded, useState} from './view.js';
 
@@ -72,7 +73,7 @@ function BusiestKeys({node}) {
         <button class="small" aria-busy=${isCounting} onClick=${measure}>${isCounting ? 'Sampling…' : 'Sample for 3 s'}</button></div>
       <${Problem} text=${error} />
       <${Table} columns=${['$key', '#database', '#accesses']} empty=${keys ? 'No key was used.' : 'Not sampled yet.'} rows=${(keys ?? []).map(each => [
-        html`<a href="#/keys?database=${each.database}&key=${encode(field(each, 'key'))}">${show(field(each, 'key'))}</a>`, each.database, count(each.uses)])} />
+        html`<a href="#/keys?database=${each.database}&key=${encode(field(each, 'key'))}">${marked(field(each, 'key'))}</a>`, each.database, count(each.uses)])} />
     </section>`;
 }
 
@@ -83,6 +84,7 @@ function Clients({node}) {
   if (!activity) return null;
   const commands = activity.commands.filter(each => each.calls > 0).sort((one, other) => other.calls - one.calls);
   return html`
+    <${Problem} text=${loaded.error} />
     <div class="columns">
       <section><h2>Top Redis commands</h2>
         <${Table} columns=${['command', '#calls', '#average', '#failed']} empty="None since the start."
@@ -90,11 +92,11 @@ function Clients({node}) {
       <${BusiestKeys} key=${node} node=${node} />
       <section><h2>Slow log</h2>
         <${Table} columns=${['#time', '#duration', '$command']} empty="No Redis command was slow."
-          rows=${activity.slow.map(each => [clock(each.time), duration(each.us / 1000), beginning(field(each, 'command'), 200)])} /></section>
+          rows=${activity.slow.map(each => [clock(each.time), duration(each.us / 1000), markedBeginning(field(each, 'command'), 200)])} /></section>
       <section><h2>Clients</h2>
         <p>${Object.keys(activity.connections).map(port => `${count(activity.connections[port])} ${port.replace('_', ' ')}`).join(' · ')}</p>
         <${Table} columns=${['address', '$name', 'user', 'last command', '#idle']} empty="No Redis client is connected."
-          rows=${activity.clients.map(each => [each.address, show(fromText(each.name || each.library)), each.user, each.command, duration(each.idle_ms)])} /></section>
+          rows=${activity.clients.map(each => [each.address, marked(fromText(each.name || each.library)), each.user, each.command, duration(each.idle_ms)])} /></section>
     </div>`;
 }
 

@@ -1,6 +1,7 @@
 /** @fileoverview The table of the job queues, and what protects their jobs. */
 import {call} from './api.js';
-import {beginning, encode, field, show} from './bytes.js';
+import {encode, field, show} from './bytes.js';
+import {markedBeginning} from './data.js';
 import {count, counted, duration} from './format.js';
 import {html, Problem, Table, useLoaded} from './view.js';
 
@@ -47,7 +48,7 @@ function cellsOf(queue, stepMillis) {
   const key = field(queue, 'key');
   const protection = PROTECTIONS[queue.protection];
   return [
-    html`<a href="#/keys?database=${queue.database}&key=${encode(key)}" title=${show(key)}>${beginning(key, NAME_BYTES_MAX)}</a>`,
+    html`<a href="#/keys?database=${queue.database}&key=${encode(key)}" title=${show(key)}>${markedBeginning(key, NAME_BYTES_MAX)}</a>`,
     count(queue.length), html`<${Trend} queue=${queue} stepMillis=${stepMillis} />`,
     html`<span class="tag ${protection.tone}" title=${protection.meaning}>${queue.protection}</span>`,
     count(queue.waiting), queue.pops_per_second.toFixed(1), queue.last_pop_ms === null ? '–' : duration(queue.last_pop_ms) + ' ago',

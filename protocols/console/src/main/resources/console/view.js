@@ -45,11 +45,12 @@ export function messageOf(error) {
  * @param {function(?T): !Promise<T>} load gets the value so far
  * @param {!Array<*>} inputs
  * @param {number=} everyMillis repeats it so long after each answer, while the page is visible
- * @return {{value: ?T, error: string, reload: function()}}
+ * @param {!Array<*>=} triggers a change of these loads it again, while the value stays
+ * @return {{value: ?T, error: string, failure: *, reload: function()}} `error` is the message of `failure`
  */
-export function useLoaded(load, inputs, everyMillis) {
+export function useLoaded(load, inputs, everyMillis, triggers = []) {
   const identity = JSON.stringify(inputs);
-  const state = useState(/** @type {{identity: string, value: ?T, error: string}} */ ({identity, value: null, error: ''}));
+  const state = useState(/** @type {{identity: string, value: ?T, failure: *}} */ ({identity, value: null, failure: null}));
   const round = useState(0);
   const pause = everyMillis ?? 0;
   useEffect(() => {
@@ -57,22 +58,22 @@ export function useLoaded(load, inputs, everyMillis) {
     let value = state.value.identity === identity ? state.value.value : null;
     (async () => {
       do {
-        let error = '';
+        let /** * */ failure = null;
         try {
           if (!document.hidden || value === null) value = await load(value);
         } catch (failed) {
-          error = messageOf(failed);
+          failure = failed;
         }
-        if (!isOver) state.set({identity, value, error});
+        if (!isOver) state.set({identity, value, failure});
         await sleep(pause);
       } while (pause > 0 && !isOver);
     })();
     return () => {
       isOver = true;
     };
-  }, [identity, round.value, pause]);
-  const {value, error} = state.value.identity === identity ? state.value : {value: null, error: ''};
-  return {value, error, reload: () => round.update(count => count + 1)};
+  }, [identity, round.value, pause, JSON.stringify(triggers)]);
+  const {value, failure} = state.value.identity === identity ? state.value : {value: null, failure: null};
+  return {value, error: failure ? messageOf(failure) : '', failure, reload: () => round.update(count => count + 1)};
 }
 
 /** @param {{text: string}} props @return {*} */

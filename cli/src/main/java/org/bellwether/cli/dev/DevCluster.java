@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.bellwether.cli.dev.LeaderWatch.Sight;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Shell;
 import org.bellwether.cli.terminal.TextTable;
 import org.jspecify.annotations.Nullable;
 
@@ -87,13 +88,14 @@ final class DevCluster {
     /// Called by the thread of the controls. An action that does not fit the node's state does nothing.
     synchronized void perform(DevControls.Action action, int number) {
         var process = running.get(number);
-        if (process == null) {
+        if (process == null || !process.isAlive()) {
             if (action == DevControls.Action.START && number <= layout.nodes())
                 DevRestartCommand.ask(folder(number));
             return;
         }
         switch (action) {
-            case KILL -> process.destroyForcibly();
+            // The response to the console must show the node as stopped.
+            case KILL -> process.destroyForcibly().onExit().join();
             case PAUSE -> {
                 if (NodeProcess.signal(process, "STOP")) paused.add(number);
             }
@@ -109,11 +111,17 @@ final class DevCluster {
     synchronized Map<String, String> states() {
         var states = new TreeMap<String, String>();
         for (int number : layout.numbers()) {
-            states.put(DevLayout.name(number), !running.containsKey(number)
+            var process = running.get(number);
+            states.put(DevLayout.name(number), process == null || !process.isAlive()
                     ? "stopped"
                     : paused.contains(number) ? "paused" : "running");
         }
         return states;
+    }
+
+    /// Returns the command that adds a node to this cluster, from any working directory.
+    String addCommand() {
+        return "bell dev add --dir " + Shell.quote(dir.toAbsolutePath().normalize().toString());
     }
 
     private Sight look() {

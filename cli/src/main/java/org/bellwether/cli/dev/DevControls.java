@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import org.bellwether.cli.terminal.FailureReason;
 /// for itself, and a real cluster has no such port.
 ///
 /// `GET /nodes` returns the state of each node. `POST /nodes/NAME/ACTION` changes it.
+/// `GET /commands` returns the command that adds a node.
 final class DevControls {
     private static final Pattern ACTION = Pattern
             .compile("/nodes/n([1-7])/(kill|pause|resume|start)");
@@ -65,12 +67,15 @@ final class DevControls {
                 exchange.sendResponseHeaders(403, -1);
                 return;
             }
-            var action = ACTION.matcher(exchange.getRequestURI().getPath());
+            var path = exchange.getRequestURI().getPath();
+            var action = ACTION.matcher(path);
             if (exchange.getRequestMethod().equals("POST") && action.matches()) {
                 cluster.perform(Action.valueOf(action.group(2).toUpperCase(Locale.ROOT)),
                         Integer.parseInt(action.group(1)));
             }
-            var body = NodeJson.write(cluster.states()).getBytes(UTF_8);
+            var body = NodeJson.write(path.equals("/commands")
+                    ? Map.of("add", cluster.addCommand())
+                    : cluster.states()).getBytes(UTF_8);
             exchange.getResponseHeaders().set("Access-Control-Allow-Origin", origin);
             exchange.getResponseHeaders().set("Content-Type", "application/json");
             exchange.sendResponseHeaders(200, body.length);

@@ -202,6 +202,59 @@ class ContentsHttpTest {
         assertEquals("b".repeat(16_384), element.get("value"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            hash | 'field':'a','value':'1'  | 'field':'a','value':'2'
+            set  | 'member':'a'             | 'member':'a'
+            zset | 'member':'a','score':'1' | 'member':'a','score':'2'
+            """)
+    void ifAbsentKeepsAnElementThatExists(String type, String first, String second)
+            throws Exception {
+        var body = "{'type':'" + type + "','if_absent':true,%s}";
+        editAll(body.formatted(first));
+        var before = objects(get(CONTENTS), "elements");
+
+        var refused = edit(CONTENTS, body.formatted(second));
+
+        assertEquals(409, refused.statusCode());
+        assertTrue(refused.body().contains("element_exists"), refused.body());
+        assertEquals(before, objects(get(CONTENTS), "elements"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'type':'hash','field':'0'
+            'type':'list'
+            """)
+    void oneLongElementIsReadInParts(String fields) throws Exception {
+        editAll("{" + fields + ",'value':'" + "b".repeat(65_536) + "end'}");
+
+        var first = get(CONTENTS + "&element=0");
+
+        assertEquals(65_539L, first.get("length"));
+        assertEquals("end", get(CONTENTS + "&element=0&cursor=" + first.get("next")).get("value"));
+        assertEquals("", get(CONTENTS + "&element=0&cursor=9999999999").get("value"));
+        assertTrue(server.get(CONTENTS + "&element=1").body().contains("no_such_element"));
+    }
+
+    @Test
+    void anElementOfEachOtherTypeIsReadOrRefused() throws Exception {
+        var target = "/v1/keys/contents?key=";
+        edit(target + "zset", "{'type':'zset','member':'m','score':'1.5'}");
+        edit(target + "stream", "{'type':'stream','field':'f','value':'v'}");
+        edit(target + "set", "{'type':'set','member':'m'}");
+        edit(target + "list", "{'type':'list','value':'v'}");
+        edit(target + "string", "{'type':'string','value':'v'}");
+        var id = all(target + "stream", "id", "elements").getFirst();
+
+        assertEquals("1.5", get(target + "zset&element=m").get("value"));
+        assertEquals(List.of("v"), all(target + "stream&element=" + id, "value", "elements"));
+        for (var absent : List.of("zset&element=", "stream&element=1-1", "string&element=0"))
+            assertEquals(404, server.get(target + absent).statusCode(), absent);
+        for (var wrong : List.of("set&element=m", "list&element=x", "stream&element=x"))
+            assertEquals(400, server.get(target + wrong).statusCode(), wrong);
+    }
+
     @Test
     void anEditOfAnOlderRevisionChangesNothing() throws Exception {
         editAll("{'type':'list','value':'a'}");

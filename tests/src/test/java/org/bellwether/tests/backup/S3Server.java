@@ -18,7 +18,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /// SeaweedFS on loopback with one bucket, and a relay before it that can fail.
-final class S3Server implements AutoCloseable {
+public final class S3Server implements AutoCloseable {
     static final String BUCKET = "backups";
     private static final String PROGRAM = "TEST_WEED";
 
@@ -28,7 +28,7 @@ final class S3Server implements AutoCloseable {
     final FailingRelay relay;
 
     /// Skips the test if the machine lacks the program.
-    S3Server(Path dir) throws IOException {
+    public S3Server(Path dir) throws IOException {
         var weed = System.getenv(PROGRAM);
         assumeTrue(weed != null, "set " + PROGRAM + " to the path of SeaweedFS's program weed");
         BellProcess.S3_ENVIRONMENT.forEach((name, value) -> System.setProperty(switch (name) {
@@ -77,7 +77,7 @@ final class S3Server implements AutoCloseable {
         return urlWith(ports + 8);
     }
 
-    String url() {
+    public String url() {
         return urlWith(ports);
     }
 

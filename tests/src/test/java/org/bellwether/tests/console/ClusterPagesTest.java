@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.bellwether.testing.Await;
 import org.bellwether.testing.TestHttp;
 import org.bellwether.tests.harness.BellProcess;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.Test;
 /// The pages of the cluster and of its load.
 class ClusterPagesTest extends InBrowser {
     private static final String VERDICT = ".verdict";
+
+    private static final String CONTACT = ".contact";
 
     private static String row(String node) {
         return "li[aria-label=" + node + "]";
@@ -31,6 +35,26 @@ class ClusterPagesTest extends InBrowser {
             return !name[0].isEmpty();
         });
         return name[0];
+    }
+
+    /// Returns the longest pause of the test load, in milliseconds; -1 unless the page names this fault.
+    private double pauseSince(String fault) {
+        var found = Pattern.compile("since " + fault + " took ([0-9.]+) (µs|ms|s)")
+                .matcher(browser.text("main"));
+        if (!found.find()) return -1;
+        return Double.parseDouble(found.group(1))
+                * (found.group(2).equals("s") ? 1000 : found.group(2).equals("ms") ? 1 : 0);
+    }
+
+    /// Clicks a button of a node, and checks the first page that offers the opposite action.
+    private void stop(String node, String action, String opposite) {
+        browser.click(row(node), action);
+        var text = new String[1];
+        Await.until("the button " + opposite, () -> {
+            text[0] = browser.text("main");
+            return text[0].contains(opposite + "\n");
+        });
+        assertFalse(text[0].contains("The cluster is healthy"), text[0]);
     }
 
     @Test
@@ -47,7 +71,7 @@ class ClusterPagesTest extends InBrowser {
                     () -> browser.text("main").matches("(?s).*[0-9]{3} writes to console-load/.*"));
 
             var first = leader();
-            browser.click(row(first), "Pause");
+            stop(first, "Pause", "Resume");
             browser.await(VERDICT, first + " is down. Writes stop if one more voter fails.");
             assertNotEquals(first, leader());
             browser.await(".timeline", leader() + " leads in term");
@@ -55,10 +79,32 @@ class ClusterPagesTest extends InBrowser {
             browser.click(row(first), "Resume");
             browser.await(VERDICT, "The cluster is healthy.");
 
-            browser.click(row("n1"), "Kill");
+            browser.click(row("n2"), "Pause");
+            browser.click(row("n3"), "Pause");
+            Await.until("a long outage", () -> pauseSince("n3 was paused") >= 5_000);
+            browser.click(row("n2"), "Resume");
+            browser.click(row("n3"), "Resume");
+            browser.await(VERDICT, "The cluster is healthy.");
+
+            long before = System.nanoTime();
+            stop("n1", "Kill", "Start");
+            Await.until("the new fault", () -> pauseSince("n1 was killed") >= 0);
+            // It cannot include the earlier outage. The page rounds by up to 5%.
+            assertTrue(pauseSince("n1 was killed") <= 1.1 * (System.nanoTime() - before) / 1e6);
             browser.await(VERDICT, "n1 is down.");
+            browser.await(CONTACT, "n1, which served this page, is not responding.");
+            browser.await(CONTACT + " ul", "n2\nn3");
+            browser.click("nav", "Keys");
+            browser.await(".branches", "console-load/");
+            browser.await(CONTACT + " ul", "n2\nn3");
+            browser.click("nav", "Cluster");
             browser.click(row("n1"), "Start");
             browser.await(VERDICT, "The cluster is healthy.");
+            assertEquals("", browser.text(CONTACT));
+            browser.click("main", "Invite a node");
+            browser.click("dialog", "Show the command");
+            browser.await("dialog", "bell dev add --dir " + dir.resolve("dev"));
+            confirm("Close");
             browser.await(".timeline", "term");
             lookAt("cluster");
 
@@ -85,7 +131,7 @@ class ClusterPagesTest extends InBrowser {
             confirm("Transfer leadership");
             browser.await(row("n" + other) + " .tag", "leader");
 
-            browser.click("main", "Take a backup");
+            browser.click("main", "Schedule backups");
             browser.fill("to", Files.createDirectory(dir.resolve("backups")).toString());
             confirm("Enable backups");
             browser.await("main", "The last verified backup is");
@@ -104,7 +150,38 @@ class ClusterPagesTest extends InBrowser {
             browser.await(VERDICT, "All nodes are up, but the cluster tolerates no failure.");
 
             cluster.kill(leader);
-            browser.await(VERDICT, "The node is not responding.");
+            browser.await(CONTACT, "n" + leader + ", which served this page, is not responding.");
+        }
+    }
+
+    @Test
+    void everyPageNamesItsDeadNode_andLinksToTheOthers() throws Exception {
+        try (var cluster = TestCluster.steadyWithRedis(dir)) {
+            int home = cluster.awaitLeader(cluster.nodes());
+            var others = cluster.others(home);
+            cluster.put(home, "survivor", new byte[0]);
+            browser.open("http://" + cluster.http(home) + "/ui");
+            browser.await(VERDICT, "The cluster is healthy.");
+
+            cluster.kill(home);
+
+            browser.await(row("n" + home) + " .tag", "down");
+            assertEquals("null", browser.evaluate("document.querySelector('.picture .leader')"));
+            lookAt("lost");
+            for (var page : List.of("Cluster", "Load", "Users", "Keys")) {
+                browser.click("nav", page);
+                browser.await("nav [aria-current=page]", page);
+                browser.await(CONTACT, "n" + home + ", which served this page, is not responding.");
+                assertEquals(others.stream().map(node -> "n" + node).toList(), browser
+                        .text(CONTACT + " ul").lines().map(line -> line.substring(0, 2)).sorted()
+                        .toList());
+            }
+            cluster.awaitLeader(others);
+            browser.click(CONTACT, "n" + others.getFirst());
+            browser.await(".branches", "survivor");
+            browser.click("nav", "Load");
+            browser.click("main", "n" + home);
+            browser.await(".problem", "Error: n" + home + " ");
         }
     }
 
@@ -116,9 +193,11 @@ class ClusterPagesTest extends InBrowser {
             int other = cluster.others(leader).getFirst();
             browser.open("http://" + cluster.http(leader) + "/ui");
             browser.await(row("n" + other), "zone west-1");
-            browser.await(panel, "Redelivery is off.");
+            browser.await(panel, "Redelivery is on for known libraries and blocking pops");
 
             try (var worker = connect(cluster.resp(other))) {
+                worker.configSet("redeliver-auto", "no");
+                browser.await(panel, "Redelivery is off.");
                 worker.configSet("redeliver-prefixes", "queue:");
                 worker.lpush("queue:mail", "job");
                 worker.brpop(0, "queue:mail");

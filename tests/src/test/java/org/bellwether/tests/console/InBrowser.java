@@ -21,6 +21,25 @@ import redis.clients.jedis.Jedis;
 @Tag("long")
 @Timeout(300)
 abstract class InBrowser {
+    /// Lists the tags whose contrast is below the 4.5:1 of WCAG 2. A canvas blends the backgrounds.
+    private static final String PALE_TAGS = """
+            [...document.querySelectorAll('.tag')].filter(tag => {
+              const canvas = new OffscreenCanvas(1, 1).getContext('2d');
+              const paint = colour => {
+                canvas.fillStyle = colour;
+                canvas.fillRect(0, 0, 1, 1);
+                const [r, g, b] = [...canvas.getImageData(0, 0, 1, 1).data].map(each => each / 255)
+                    .map(each => each <= .04045 ? each / 12.92 : ((each + .055) / 1.055) ** 2.4);
+                return .2126 * r + .7152 * g + .0722 * b + .05;
+              };
+              const behind = node => {
+                if (node.parentElement) behind(node.parentElement);
+                return paint(getComputedStyle(node).backgroundColor);
+              };
+              const ratio = behind(tag) / paint(getComputedStyle(tag).color);
+              return Math.max(ratio, 1 / ratio) < 4.5;
+            }).map(tag => tag.innerText).join()""";
+
     @TempDir
     Path dir;
     Browser browser;
@@ -52,6 +71,24 @@ abstract class InBrowser {
                 () -> browser.text("dialog").isEmpty());
     }
 
+    /// Confirms the open dialog, which must stay open and give this reason.
+    void expectRefusal(String verb, String reason) {
+        browser.click("dialog", verb);
+        browser.await("dialog .problem", reason);
+    }
+
+    /// Waits until an expression of JavaScript is true.
+    void awaitTrue(String expression) {
+        Await.until(() -> expression + " in:\n" + browser.text("body"),
+                () -> browser.evaluate(expression).equals("true"));
+    }
+
+    void logIn(String user, String password) {
+        browser.fill("user", user);
+        browser.fill("password", password);
+        browser.click("main", "Log in");
+    }
+
     /// Checks that the page fits a desk and a phone, and saves its pictures in `target/screenshots`.
     void lookAt(String name) throws IOException {
         lookAt(name, "body");
@@ -69,6 +106,7 @@ abstract class InBrowser {
                 browser.prefer(scheme);
                 browser.evaluate("Promise.allSettled(document.getAnimations()"
                         + ".filter(each => each instanceof CSSTransition).map(each => each.finished))");
+                assertEquals("", browser.evaluate(PALE_TAGS), scheme);
                 Files.write(folder.resolve(name + "-" + scheme + "-" + width + ".png"),
                         browser.screenshot());
             }

@@ -106,7 +106,7 @@ class KeysPageTest extends InBrowser {
         browser.fill("value", "mine");
         redis.append("k", " and theirs");
         browser.click("dialog", "Save");
-        browser.await("dialog", "Another client has changed this key");
+        browser.await("dialog", "Another client has changed this value");
         lookAt("conflict");
         assertEquals("first and theirs", redis.get("k"));
 

@@ -4,17 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.nio.file.Files;
 import java.util.List;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.Test;
 
 class LoginPageTest extends InBrowser {
-    private void logIn(String user, String password) {
-        browser.fill("user", user);
-        browser.fill("password", password);
-        browser.click("main", "Log in");
-    }
-
     @Test
     void anAdministratorAddsAUser_whoSeesOnlyItsPrefix() throws Exception {
         try (var cluster = TestCluster.secureWithRedis(dir)) {
@@ -24,13 +19,18 @@ class LoginPageTest extends InBrowser {
             var console = "https://" + cluster.http(1) + "/ui";
             browser.open(console);
             logIn("admin", "wrong-password");
-            browser.await("main", "Wrong user or password.");
+            browser.await("main", "Error: wrong user or password.");
             lookAt("login");
             logIn("admin", TestCluster.ADMIN_PASSWORD);
             browser.await("li[aria-label=n2]", "version ");
             browser.click("main", "Invite a node");
             browser.click("dialog", "Create a token");
             browser.await("dialog", "BELLWETHER_TOKEN=");
+            confirm("Close");
+            browser.click("main", "Schedule backups");
+            browser.fill("to", Files.createDirectory(dir.resolve("backups")).toString());
+            browser.click("dialog", "Enable backups");
+            browser.await("dialog pre", "bell ca save ca.key");
             confirm("Close");
             browser.click("nav", "Users");
             browser.click("main", "Add a user");
@@ -60,6 +60,7 @@ class LoginPageTest extends InBrowser {
             logIn("app", password);
             browser.click("nav", "Cluster");
             browser.await(".verdict", "can fail");
+            assertFalse(browser.text("main").contains(dir.toString()));
             assertEquals("Cluster\nKeys", browser.text("nav"));
             assertEquals("0", browser.evaluate("document.querySelectorAll('main button').length"));
             browser.click("nav", "Keys");

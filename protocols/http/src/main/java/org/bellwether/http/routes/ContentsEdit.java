@@ -43,6 +43,16 @@ import org.jspecify.annotations.Nullable;
 /// Serves the writes of `/v1/keys/contents`: each sets or removes one element of a key of any type, changes
 /// its TTL, or deletes the key. Its condition and its change are one transaction.
 public final class ContentsEdit {
+    /// The reply of a Redis command that has added no element.
+    private static final Bytes NONE_ADDED = Bytes.utf8(":0\r\n");
+
+    /// @param mustAdd whether the edit fails if its element exists
+    private record Changes(List<Command.Plain> commands, boolean mustAdd) {
+        static Changes of(Command.Plain... commands) {
+            return new Changes(List.of(commands), false);
+        }
+    }
+
     private ContentsEdit() {}
 
     public static void addTo(Routes routes) {
@@ -51,7 +61,7 @@ public final class ContentsEdit {
                         (key, isNew) -> editOf(key, isNew,
                                 BodyFields.parse(exchange.body().array(), "the body"))));
         routes.addWithParameters(HttpMethod.DELETE, ContentsRead.PATH, RouteAccess.STORE_DECIDES,
-                exchange -> perform(exchange, (key, _) -> List.of(new Command.Delete(key))));
+                exchange -> perform(exchange, (key, _) -> Changes.of(new Command.Delete(key))));
     }
 
     /// @param words each is [Bytes], or is sent as its text
@@ -63,9 +73,9 @@ public final class ContentsEdit {
                 .toArray(byte[][]::new)), false);
     }
 
-    /// @param changes gets the key, and whether it must be absent
+    /// @param edit gets the key, and whether it must be absent
     private static void perform(Exchange exchange,
-            BiFunction<Bytes, Boolean, List<Command.Plain>> changes) {
+            BiFunction<Bytes, Boolean, Changes> edit) {
         var parameters = new Parameters(exchange);
         int database = parameters.number("database", 0, 0, Limits.DATABASES - 1);
         var key = parameters.requiredBytes("key");
@@ -77,11 +87,9 @@ public final class ContentsEdit {
             return;
         }
         var expected = expectedRevision(Preconditions.ofWrite(exchange.headers()));
-        exchange.write(
-                writeOf(database, key, expected,
-                        changes.apply(key, Revision.NONE.equals(expected))),
-                Ack.QUORUM, timeout,
-                outcome -> exchange.answer(replyTo(outcome)));
+        var changes = edit.apply(key, Revision.NONE.equals(expected));
+        exchange.write(writeOf(database, key, expected, changes.commands()), Ack.QUORUM, timeout,
+                outcome -> exchange.answer(replyTo(outcome, changes.mustAdd())));
     }
 
     private static Command writeOf(int database, Bytes key, @Nullable Revision expected,
@@ -113,7 +121,7 @@ public final class ContentsEdit {
         };
     }
 
-    private static Reply replyTo(Outcome outcome) {
+    private static Reply replyTo(Outcome outcome, boolean mustAdd) {
         if (!(outcome instanceof Outcome.Applied(var result, var at)))
             return ProblemResponse.of(outcome);
         if (result instanceof Result.Branch branch && !branch.succeeded()) {
@@ -121,27 +129,37 @@ public final class ContentsEdit {
                     "the key does not have this revision");
         }
         var steps = result instanceof Result.Steps(var outcomes) ? outcomes : List.<Outcome>of();
+        if (mustAdd && steps.stream().anyMatch(ContentsEdit::hasAddedNothing)) {
+            return ProblemResponse.of(HttpResponseStatus.CONFLICT, "element_exists",
+                    "the key already has this field or member");
+        }
         return steps.stream().filter(step -> step instanceof Outcome.Refused).findFirst()
                 .map(ProblemResponse::of)
                 .orElseGet(() -> new JsonObject().with("revision", at.number()).reply());
     }
 
-    private static List<Command.Plain> editOf(Bytes key, boolean isNew, BodyFields body) {
+    private static boolean hasAddedNothing(Outcome step) {
+        return step instanceof Outcome.Applied(Result.Output output, var _)
+                && output.bytes().equals(NONE_ADDED);
+    }
+
+    private static Changes editOf(Bytes key, boolean isNew, BodyFields body) {
         var type = Objects.requireNonNullElse(body.text("type"), "");
         var ttl = body.text("ttl");
         if (ttl == null) {
-            return body.end(body.flag("remove")
-                    ? removal(type, key, body)
-                    : List.of(setting(type, key, body)));
+            if (body.flag("remove")) return body.end(new Changes(removal(type, key, body), false));
+            return body.end(body.flag("if_absent")
+                    ? new Changes(List.of(addition(type, key, body)), true)
+                    : Changes.of(setting(type, key, body)));
         }
         var expire = new Command.Expire(key, ttl.equals("none")
                 ? Expiry.NEVER
                 : Expiry.after(Options.duration("ttl", ttl, Limits.EXPIRY_MILLIS_MAX)),
                 Command.Expire.When.ALWAYS);
-        if (type.isEmpty()) return body.end(List.of(expire));
+        if (type.isEmpty()) return body.end(Changes.of(expire));
         // An existing key could refuse the element, and would still get the TTL.
         if (!isNew) throw body.error("'ttl' with an element needs If-None-Match: *");
-        return body.end(List.of(setting(type, key, body), expire));
+        return body.end(Changes.of(setting(type, key, body), expire));
     }
 
     private static Command.Plain setting(String type, Bytes key, BodyFields body) {
@@ -161,6 +179,16 @@ public final class ContentsEdit {
                         : call("LSET", key, index, body.requiredBytes("value"));
             }
             default -> throw body.error("'type' must be string, hash, list, set, zset or stream");
+        };
+    }
+
+    private static Command.Plain addition(String type, Bytes key, BodyFields body) {
+        return switch (type) {
+            case "hash" ->
+                call("HSETNX", key, body.requiredBytes("field"), body.requiredBytes("value"));
+            case "set" -> call("SADD", key, body.requiredBytes("member"));
+            case "zset" -> call("ZADD", key, "NX", score(body), body.requiredBytes("member"));
+            default -> throw body.error("with 'if_absent', 'type' must be hash, set or zset");
         };
     }
 

@@ -3,6 +3,7 @@ package org.bellwether.http.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,7 +32,8 @@ import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
 import org.jspecify.annotations.Nullable;
 
-/// Serves `GET /v1/keys/contents`: one page of a key of any type, in any database.
+/// Serves `GET /v1/keys/contents`: one page of a key of any type, in any database. With `element`, it
+/// is one page of that element: of its value, or of the fields of a stream's entry.
 ///
 /// The revision is read before the contents. So a change in between makes a conditional edit fail, and
 /// never lets it succeed on contents that the client has not seen.
@@ -52,6 +54,8 @@ public final class ContentsRead {
     private final Exchange exchange;
     private final int database;
     private final Bytes key;
+    /// A field, an index, a member or an ID; null to read the key.
+    private final @Nullable Bytes element;
     private final String cursor;
     private final Options options;
     private final JsonObject json = new JsonObject();
@@ -63,6 +67,7 @@ public final class ContentsRead {
         this.exchange = exchange;
         this.database = parameters.number("database", 0, 0, Limits.DATABASES - 1);
         this.key = parameters.requiredBytes("key");
+        this.element = parameters.bytes("element");
         this.cursor = Objects.requireNonNullElse(parameters.optional("cursor"), "0");
         this.limit = parameters.number("limit", DEFAULT_LIMIT, 1, LIMIT_MAX);
         this.options = parameters.remainingListOptions(exchange, exchange.store().limits());
@@ -94,16 +99,20 @@ public final class ContentsRead {
     ///
     /// @param command its name, and that of a subcommand
     private void query(String command, List<Object> arguments, Consumer<Object> done) {
+        queryNullable(command, arguments, reply -> done.accept(Objects.requireNonNull(reply)));
+    }
+
+    private void queryNullable(String command, List<Object> arguments,
+            Consumer<@Nullable Object> done) {
         var words = Stream.of(Stream.of(command.split(" ", -1)), Stream.of(key), arguments.stream())
                 .flatMap(part -> part).toArray();
         read(new Read.DefinedQuery(ContentsEdit.callOf(words), 0, 0), Consistency.LOCAL,
                 applied -> done.accept(parse(((Result.Output) applied.result()).bytes())));
     }
 
-    private static Object parse(Bytes reply) {
+    private static @Nullable Object parse(Bytes reply) {
         try {
-            return Objects.requireNonNull(
-                    new RespInput(new ByteArrayInputStream(reply.array())).readReply());
+            return new RespInput(new ByteArrayInputStream(reply.array())).readReply();
         } catch (IOException tooLong) {
             throw BadRequest.of("the elements are too large for one page; give a lower limit");
         }
@@ -118,7 +127,10 @@ public final class ContentsRead {
                     readString(history, bytes);
                 case Result.Described(var history, var type, var _, long bytes) -> {
                     addHistory(type, history);
-                    readCollection(type, bytes);
+                    if (element == null)
+                        readCollection(type, bytes);
+                    else
+                        readElement(type, element);
                 }
                 default -> exchange.answer(KeyRead.absent(applied.at()));
             }
@@ -138,6 +150,10 @@ public final class ContentsRead {
     }
 
     private void readString(Versioned history, long length) {
+        if (element != null) {
+            answerNoElement();
+            return;
+        }
         addHistory(Item.STRING, history);
         long end = position() + STRING_PAGE_BYTES;
         query("GETRANGE", List.of(position(), end - 1), part -> {
@@ -155,6 +171,52 @@ public final class ContentsRead {
             case "hash" -> count("HLEN", bytes, _ -> readByScan("HSCAN", "field", "value"));
             default -> count("XLEN", bytes, _ -> readStream());
         }
+    }
+
+    private void readElement(String type, Bytes name) {
+        switch (type) {
+            case "hash" -> readValue("HGET", name);
+            case "list" -> readValue("LINDEX", name);
+            case "zset" -> readValue("ZSCORE", name);
+            case "stream" -> readEntry(name);
+            default -> throw BadRequest.of("the members of a set have no value to read");
+        }
+    }
+
+    private void readValue(String command, Bytes name) {
+        queryNullable(command, List.of(name), reply -> {
+            if (!(reply instanceof byte[] value)) {
+                answerNoElement();
+                return;
+            }
+            int start = (int) Math.min(position(), value.length);
+            int end = Math.min(start + STRING_PAGE_BYTES, value.length);
+            json.with("length", value.length).withBytes("value",
+                    Bytes.wrap(Arrays.copyOfRange(value, start, end)));
+            answer(end < value.length ? end : null);
+        });
+    }
+
+    private void readEntry(Bytes id) {
+        query("XRANGE", List.of(id, id, "COUNT", 1), reply -> {
+            if (((List<?>) reply).isEmpty()) {
+                answerNoElement();
+                return;
+            }
+            var parts = (List<?>) ((List<?>) ((List<?>) reply).getFirst()).getLast();
+            int length = parts.size() / 2;
+            int end = (int) Math.min(position(), length);
+            var fields = new ArrayList<JsonObject>();
+            for (; end < length && fields.size() < limit && shownBytes < PAGE_BYTES_MAX; end++)
+                fields.addAll(elementsOf(parts.subList(2 * end, 2 * end + 2), "field", "value"));
+            json.with("length", length).with("elements", fields);
+            answer(end < length ? end : null);
+        });
+    }
+
+    private void answerNoElement() {
+        exchange.answer(ProblemResponse.of(HttpResponseStatus.NOT_FOUND, "no_such_element",
+                "the key has no such element"));
     }
 
     private void count(String command, long bytes, LongConsumer then) {
@@ -194,7 +256,9 @@ public final class ContentsRead {
                 return new JsonObject().with("id", textOf(entry.getFirst())).with("fields",
                         elementsOf(
                                 parts.subList(0, Math.min(parts.size(), PARTS_OF_ENTRY_MAX)),
-                                "field", "value"));
+                                "field", "value"))
+                        .withPresent("field_count",
+                                parts.size() > PARTS_OF_ENTRY_MAX ? parts.size() / 2 : null);
             }).toList());
             query("XINFO GROUPS", List.of(), groups -> {
                 json.with("groups", ((List<?>) groups).stream().limit(LIMIT_MAX)
