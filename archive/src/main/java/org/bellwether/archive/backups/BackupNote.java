@@ -125,7 +125,7 @@ public final class BackupNote {
     public static void change(KeyValueStore store, Edit edit, Duration timeout,
             BiConsumer<Outcome, @Nullable BackupNote> done) {
         new SharedNote(store, NAME, timeout).change(
-                text -> Objects.toString(edit.apply(parse(text)), ""),
+                text -> Objects.toString(edit.apply(inherited(parse(text), store)), ""),
                 (outcome, text) -> done.accept(outcome, parse(text)));
     }
 
@@ -148,9 +148,10 @@ public final class BackupNote {
         };
     }
 
-    /// Returns the edit with which a recovered cluster takes over the schedule and its key.
-    static Edit inheriting(KeyValueStore store) {
-        return current -> current == null || !current.passesTo(store.cluster().id())
+    /// A recovered cluster takes over the schedule and its key with its first change of the note.
+    private static @Nullable BackupNote inherited(@Nullable BackupNote current,
+            KeyValueStore store) {
+        return current == null || !current.passesTo(store.cluster().id())
                 ? current
                 : Objects.requireNonNull(scheduling(current.schedule, store).apply(null))
                         .with(Field.KEY_ID, current.text(Field.KEY_ID));
@@ -245,6 +246,11 @@ public final class BackupNote {
 
     public boolean belongsTo(ClusterId cluster) {
         return text(Field.CLUSTER).equals(cluster.toString());
+    }
+
+    /// Whether a cluster follows the schedule, or is about to.
+    public boolean isActiveIn(ClusterId cluster) {
+        return belongsTo(cluster) || passesTo(cluster);
     }
 
     /// Whether `bell recover` has made this cluster from the one that has the schedule.

@@ -90,7 +90,7 @@ public final class BackupService implements AutoCloseable {
     /// A recovered cluster has only one copy of its data, so it needs backups more than ever.
     private void inherit() {
         if (isInheritable && store.node().leads())
-            BackupNote.change(store, BackupNote.inheriting(store), UploaderNode.TIMEOUT,
+            BackupNote.change(store, inherited -> inherited, UploaderNode.TIMEOUT,
                     (_, _) -> {});
     }
 

@@ -114,7 +114,8 @@ final class RedisHandover {
         var replaced = files.named();
         for (var name : RedisChecksums.storedIn(nodeDir).names()) {
             var file = dir.resolve(name);
-            if (Files.exists(file) && !replaced.contains(file) && !RedisGuard.isOne(file)) {
+            boolean isGuard = RedisGuard.isOne(file) || RedisGuard.isOne(file.resolveSibling("."));
+            if (Files.exists(file) && !replaced.contains(file) && !isGuard) {
                 throw new Failure(Exit.NO, "the node's last start had other file names than Redis,"
                         + " which may load the outdated " + name
                         + ". Start the node once with Redis's"

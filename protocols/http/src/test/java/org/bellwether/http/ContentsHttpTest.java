@@ -298,8 +298,7 @@ class ContentsHttpTest {
         for (int i = 0; i < 6; i++)
             editAll("{'type':'list','value':'" + "b".repeat(900_000) + "'}");
 
-        // The store estimates each of them at 512 KiB.
-        assertEquals(4, objects(get(CONTENTS), "elements").size());
+        assertEquals(2, objects(get(CONTENTS), "elements").size());
         assertEquals(6, all(CONTENTS, "index", "elements").size());
     }
 

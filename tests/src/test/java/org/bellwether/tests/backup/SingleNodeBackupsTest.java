@@ -137,7 +137,7 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
     void recoveredClusterKeepsTheScheduleAndItsKey() throws Exception {
         var key = "--key-file " + Files.writeString(dir.resolve("key"), "k".repeat(40));
         try (var _ = start(1 << 30)) {
-            schedule(key);
+            schedule(key + " --keep 1d");
         }
         Typed.run(Exit.OK, "recover", "--force", "--dir", dir + "/n1");
         try (var _ = start(1 << 30)) {

@@ -1,5 +1,7 @@
 package org.bellwether.tests.released;
 
+import org.junit.jupiter.api.Assertions;
+import java.util.function.Consumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
@@ -64,9 +66,10 @@ final class ConfigurationSurface {
     }
 
     private static Declaration parse(Path dir, String text) throws Exception {
-        var read = parser().getDeclaredMethod("read", Path.class);
+        var read = parser().getDeclaredMethod("read", Path.class, Consumer.class);
         read.setAccessible(true);
-        return (Declaration) read.invoke(null, Files.writeString(dir.resolve("cluster"), text));
+        return (Declaration) read.invoke(null, Files.writeString(dir.resolve("cluster"), text),
+                (Consumer<String>) Assertions::fail);
     }
 
     /// Returns the keys of the configuration file, each of which is also an environment variable,

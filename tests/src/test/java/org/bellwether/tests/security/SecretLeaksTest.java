@@ -129,7 +129,7 @@ class SecretLeaksTest {
                 serve(node, "--new");
                 Typed.run(Exit.OK, "secure", "--admin-password-file", dir + "/admin", "--node",
                         http);
-                bell(node, "secure --require");
+                bell(node, "secure --require --node " + http);
             }
             case INIT -> {
                 var waiting = start(List.of(), serving(node, joining));
@@ -142,9 +142,15 @@ class SecretLeaksTest {
                 waiting.awaitLine("serving");
             }
             case BOOTSTRAP -> serve(node, "--bootstrap " + joining);
-            case LIST_OF_NODES -> start(List.of(ClusterSecret.VARIABLE + "="
-                    + ClusterSecret.encode(SecretFiles.readAuthority(keyFile))),
-                    serving(node, "--nodes " + http)).awaitLine("serving");
+            case LIST_OF_NODES -> {
+                // A list implies the default ports, so the node needs an address of its own.
+                var host = "127.1.%d.%d".formatted(port / 200 % 256, port % 200 + 1);
+                var secret = ClusterSecret.encode(SecretFiles.readAuthority(keyFile));
+                start(List.of(ClusterSecret.VARIABLE + "=" + secret),
+                        "serve --log-level debug --dir " + node + " --nodes " + host + " --listen "
+                                + host)
+                        .awaitLine("serving");
+            }
             case REDIS_SERVER -> {
                 node = dir.resolve("volume/bellwether");
                 start(List.of("BELLWETHER_HTTP=" + http, "BELLWETHER_PEER=" + peer),
@@ -171,7 +177,7 @@ class SecretLeaksTest {
         bell(node, "ca save " + saved);
         assertPrivate(saved);
         search.add(SecretFiles.readAuthority(saved));
-        assertTrue(bell(node, "backups schedule " + out + "/backups --log-every 1s")
+        assertTrue(bell(node, "backups schedule " + out + "/backups --log-every 1s --keep 1d")
                 .contains("bell ca save"));
         bell(node, "put k v");
         // The regular upload gets the first change of the users, and the final upload the second.

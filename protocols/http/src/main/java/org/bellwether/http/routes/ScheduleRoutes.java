@@ -98,7 +98,7 @@ public final class ScheduleRoutes {
         long last = note.number(Field.FULL_TIME);
         return new JsonObject().with("schedule", schedule)
                 .with("cluster_id", note.text(Field.CLUSTER))
-                .with("active", note.belongsTo(cluster.id())).with("uploader", uploader)
+                .with("active", note.isActiveIn(cluster.id())).with("uploader", uploader)
                 .with("in_progress", note.isInProgress())
                 .with("last_backup", time(last)).with("checked", time(note.number(Field.CHECKED)))
                 .with("next_backup", time(last == 0 ? 0 : note.schedule().nextAfter(last)))

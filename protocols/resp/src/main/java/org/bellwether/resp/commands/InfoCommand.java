@@ -271,7 +271,7 @@ final class InfoCommand {
         line("rdb_changes_since_last_save", saves == null ? 0 : saves.unsavedChanges());
         var backups = BackupNote.of(server.store().settings());
         // A copy does not follow the schedule of its original, so its saves do not depend on it.
-        if (saves != null && backups != null && !backups.belongsTo(server.store().cluster().id()))
+        if (saves != null && backups != null && !backups.isActiveIn(server.store().cluster().id()))
             backups = null;
         boolean isSaving = (saves != null && saves.isInProgress())
                 || (backups != null && backups.isInProgress());

@@ -1,5 +1,8 @@
 package org.bellwether.resp.session;
 
+import org.bellwether.api.KeyValueStore;
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.Executor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -17,15 +20,22 @@ import org.bellwether.redis.dump.RdbFormat;
 /// running save, whose file it would replace anyway. Used on the event loop, where the futures
 /// complete.
 final class DumpRuns {
-    private final RespNode node;
-    private final Supplier<List<Bytes>> functions;
+    private final KeyValueStore store;
+    private final Executor loop;
+    private final Saver saver;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private AtomicBoolean isLastCancelled = new AtomicBoolean();
 
-    /// @param functions returns the code of all libraries
-    DumpRuns(RespNode node, Supplier<List<Bytes>> functions) {
-        this.node = node;
-        this.functions = functions;
+    @FunctionalInterface
+    interface Saver {
+        CompletableFuture<Void> save(DumpFile file, boolean isRequested,
+                BooleanSupplier isCancelled);
+    }
+
+    DumpRuns(KeyValueStore store, Executor loop, Saver saver) {
+        this.store = store;
+        this.loop = loop;
+        this.saver = saver;
     }
 
     boolean isIdle() {
@@ -35,21 +45,11 @@ final class DumpRuns {
     /// Saves at least the writes that this node has applied by now.
     CompletableFuture<Void> save(DumpFile file, boolean isRequested) {
         var isCancelled = new AtomicBoolean();
-        return run(isCancelled, () -> {
-            var cluster = node.store().cluster().id().toString();
-            var format = Objects.requireNonNull(
-                    RdbFormat.named(node.store().settings().get(Setting.RDB_FORMAT)));
-            var usage = node.usage();
-            long dataBytes = usage == null ? 0 : usage.bytes();
-            return Objects.requireNonNull(node.exports()).withSnapshot(functions,
-                    snapshot -> file.replace(new DumpFile.Save(snapshot,
-                            new SaveMark(cluster, snapshot.revision().number(), isRequested),
-                            format, dataBytes, isCancelled::get)));
-        });
+        return run(isCancelled, () -> saver.save(file, isRequested, isCancelled::get));
     }
 
     CompletableFuture<Void> withdraw(DumpFile file) {
-        var cluster = node.store().cluster().id().toString();
+        var cluster = store.cluster().id().toString();
         return run(new AtomicBoolean(), () -> CompletableFuture.runAsync(() -> {
             try {
                 file.withdraw(cluster);
@@ -63,8 +63,8 @@ final class DumpRuns {
             Supplier<CompletableFuture<Void>> work) {
         isLastCancelled.set(true);
         isLastCancelled = isCancelled;
-        last = last.exceptionally(_ -> null).thenComposeAsync(_ -> work.get(), node.loop())
-                .whenCompleteAsync((_, _) -> {}, node.loop());
+        last = last.exceptionally(_ -> null).thenComposeAsync(_ -> work.get(), loop)
+                .whenCompleteAsync((_, _) -> {}, loop);
         return last;
     }
 

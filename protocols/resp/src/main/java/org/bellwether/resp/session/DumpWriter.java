@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import java.util.function.BooleanSupplier;
 import java.util.concurrent.CompletableFuture;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +26,7 @@ public final class DumpWriter {
 
     private final RespNode node;
     private final KeyValueStore store;
+    private final Supplier<List<Bytes>> functions;
     private final DumpRuns runs;
     /// Null without a file or without rules.
     private final @Nullable RuleSaves rules;
@@ -39,10 +41,24 @@ public final class DumpWriter {
     public DumpWriter(RespNode node, Supplier<List<Bytes>> functions) {
         this.node = node;
         this.store = node.store();
-        this.runs = new DumpRuns(node, functions);
+        this.functions = functions;
+        this.runs = new DumpRuns(store, node.loop(), this::save);
         this.rules = node.conf().saveRules().isEmpty()
                 ? null
-                : new RuleSaves(node.conf(), store, runs);
+                : new RuleSaves(node.conf(), store, runs, node.loop().ticker());
+    }
+
+    private CompletableFuture<Void> save(DumpFile file, boolean isRequested,
+            BooleanSupplier isCancelled) {
+        var cluster = store.cluster().id().toString();
+        var format = Objects
+                .requireNonNull(RdbFormat.named(store.settings().get(Setting.RDB_FORMAT)));
+        var usage = node.usage();
+        long dataBytes = usage == null ? 0 : usage.bytes();
+        return Objects.requireNonNull(node.exports()).withSnapshot(functions,
+                snapshot -> file.replace(new DumpFile.Save(snapshot,
+                        new SaveMark(cluster, snapshot.revision().number(), isRequested),
+                        format, dataBytes, isCancelled)));
     }
 
     void onSecond() {

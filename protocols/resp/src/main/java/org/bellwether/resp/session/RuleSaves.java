@@ -1,5 +1,6 @@
 package org.bellwether.resp.session;
 
+import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -24,7 +25,8 @@ final class RuleSaves {
     private final KeyValueStore store;
     private final DumpRuns runs;
     private final SavePace pace;
-    private final long startNanos = System.nanoTime();
+    private final Ticker clock;
+    private final long startNanos;
     /// Null until this process has saved.
     private @Nullable Duration savedAt;
     private boolean isWithdrawn;
@@ -32,10 +34,12 @@ final class RuleSaves {
     private String loggedFailure = "";
 
     /// @param conf has a file and rules
-    RuleSaves(RedisConf conf, KeyValueStore store, DumpRuns runs) {
+    RuleSaves(RedisConf conf, KeyValueStore store, DumpRuns runs, Ticker clock) {
         this.file = Objects.requireNonNull(conf.dump());
         this.store = store;
         this.runs = runs;
+        this.clock = clock;
+        this.startNanos = clock.nanoTime();
         this.pace = new SavePace(conf.saveRules());
     }
 
@@ -132,6 +136,6 @@ final class RuleSaves {
     }
 
     private Duration now() {
-        return Duration.ofNanos(System.nanoTime() - startNanos);
+        return Duration.ofNanos(clock.nanoTime() - startNanos);
     }
 }
