@@ -55,6 +55,10 @@ public final class RecoverCommand implements Runnable {
             description = "With --advertise-peer: the HTTP address that the node will have.")
     private @Nullable Address http;
 
+    @Option(names = "--copy",
+            description = "The directory is a copy, although the node keeps its addresses, as in another network. The new cluster is separate, and has no backup schedule.")
+    private boolean isCopy;
+
     @Option(names = "--force", description = "Confirm that the old cluster is abandoned. Required.")
     private boolean force;
 
@@ -87,12 +91,13 @@ public final class RecoverCommand implements Runnable {
         }
     }
 
-    /// Returns null if the node stays where it was.
+    /// Returns null if the node replaces its cluster.
     private @Nullable PublicAddresses addressesOfCopy() throws StartException {
-        if (http == null || peer == null) return null;
-        return HostNames.overlap(List.of(peer), List.of(ClusterRecovery.survivorIn(dir).peer()))
-                ? null
-                : new PublicAddresses(http, peer, RespAddresses.NONE);
+        if (http == null || peer == null) return isCopy ? ClusterRecovery.addressesIn(dir) : null;
+        return !isCopy
+                && HostNames.overlap(List.of(peer), List.of(ClusterRecovery.survivorIn(dir).peer()))
+                        ? null
+                        : new PublicAddresses(http, peer, RespAddresses.NONE);
     }
 
     /// An objection is no error, so that the node starts afterwards and returns to its cluster.

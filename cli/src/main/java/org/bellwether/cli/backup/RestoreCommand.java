@@ -142,6 +142,9 @@ public final class RestoreCommand implements Runnable {
                     .formatted(dir, restored.revision(), restored.keys()));
             if (restored.founding().security().version() > 0)
                 System.out.println(describeSecurity(restored.hasOtherCa(), authority != null));
+            else if (caKeyFile != null)
+                System.err.println(
+                        "bell: warning: the restored cluster is insecure, as its backup was, so --ca-key-file had no effect");
             if (restored.isHeld()) System.out.println(restored.adviceOnHold());
             System.out.println(NextStep.start(dir, owner,
                     (storage == StorageKind.MEMORY ? " --storage memory" : "")
@@ -149,11 +152,9 @@ public final class RestoreCommand implements Runnable {
         }
     }
 
-    private SecurityRecord withAuthority(SecurityRecord security, @Nullable Authority authority) {
+    private static SecurityRecord withAuthority(SecurityRecord security,
+            @Nullable Authority authority) {
         var settings = SecuritySettings.of(security);
-        if (settings == null && caKeyFile != null)
-            throw new Failure(Exit.USAGE,
-                    "the backup is of an insecure cluster; omit --ca-key-file");
         return settings == null || authority == null
                 ? security
                 : security.next(settings.withAuthorities(List.of(authority)).encode());

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Stops a node while a listed host that is none of its peers serves another cluster, as after an
 /// old volume has come back. It asks each such host until that has joined this node's cluster.
 final class OtherClusterWatch {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final ClusterId own;
@@ -56,7 +56,7 @@ final class OtherClusterWatch {
 
     private @Nullable String findOtherCluster() {
         for (var node : List.copyOf(strangers)) {
-            var other = clusterServedBy(node);
+            var other = clusterServedBy(client.only(node));
             // After a recovery, the nodes of the old cluster stop by themselves.
             if (other == null || Lineage.succeeds(own, other)) continue;
             if (!other.equals(own)) {
@@ -70,11 +70,11 @@ final class OtherClusterWatch {
         return null;
     }
 
-    private @Nullable ClusterId clusterServedBy(Address node) {
+    /// Returns null unless the client's node is ready.
+    static @Nullable ClusterId clusterServedBy(NodeClient node) {
         try {
-            if (client.only(node).ask(Call.get("/readyz")).status() != 200) return null;
-            return ClusterId.parse(
-                    ClusterStatus.of(client.only(node).ask(Call.get("/v1/cluster"))).cluster());
+            if (node.ask(Call.get("/readyz")).status() != 200) return null;
+            return ClusterId.parse(ClusterStatus.of(node.ask(Call.get("/v1/cluster"))).cluster());
         } catch (Failure silent) {
             return null;
         }

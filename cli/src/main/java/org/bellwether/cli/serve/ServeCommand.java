@@ -183,7 +183,7 @@ public final class ServeCommand implements Runnable {
         if (warning != null) log.warn("{}", warning);
         if (isNew) config = addresses.addToNewNode(config);
         addresses.checkDistinct(config);
-        prepareFolder(config);
+        prepareFolder(config, contacts);
         boolean joins = contacts != null && !Bootstrap.isNode(dir);
         if (contacts != null && joins) {
             new Joining(newNode(config, contacts), log).join();
@@ -245,9 +245,10 @@ public final class ServeCommand implements Runnable {
         }
     }
 
-    private void prepareFolder(ServerConfig config) throws StartException {
+    private void prepareFolder(ServerConfig config, @Nullable Contacts contacts)
+            throws StartException {
         steps.prepareFolder(!options.join.isEmpty() && (listed == null || listed.wasMember()),
-                other -> {
+                cluster -> contacts != null && contacts.serve(cluster), other -> {
                     createCluster(config.withDir(other));
                     return config;
                 });

@@ -1,5 +1,7 @@
 package org.bellwether.cli.serve;
 
+import org.bellwether.api.ClusterId;
+import java.util.function.Predicate;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.bellwether.api.KeyValueClient;
@@ -39,7 +41,9 @@ public interface StartSteps {
     /// Called before anything is written to the data directory. It may put a node there.
     ///
     /// @param mustJoin whether a new node cannot bring data into its cluster
-    default void prepareFolder(boolean mustJoin, FirstNode first) throws StartException {}
+    /// @param isServed asks whether the nodes to join serve a cluster, or its successor
+    default void prepareFolder(boolean mustJoin, Predicate<ClusterId> isServed, FirstNode first)
+            throws StartException {}
 
     /// See [FolderCluster.Check].
     default @Nullable String refusalOf(FolderCluster cluster) {

@@ -37,10 +37,13 @@ final class RedisGuard {
     }
 
     /// Stops a Redis that finds no RDB file. Redis 7 reads the manifest even without `appendonly`.
-    static void placeForDump(RedisFiles files) throws IOException {
-        if (!files.appendonly())
-            placeDirectory(files.dir().resolve(files.appenddirname()),
-                    files.appendfilename() + MANIFEST);
+    ///
+    /// @return the new guard's path; null if none is needed, or the name is in use
+    static @Nullable Path placeForDump(RedisFiles files) throws IOException {
+        return files.appendonly()
+                ? null
+                : placeDirectory(files.dir().resolve(files.appenddirname()),
+                        files.appendfilename() + MANIFEST);
     }
 
     /// Stops an earlier Redis, which cannot read a directory. A job may copy one without an error,
@@ -49,10 +52,11 @@ final class RedisGuard {
         if (!files.appendonly()) placeDirectory(files.dump(), "README");
     }
 
-    private static void placeDirectory(Path directory, String name) throws IOException {
-        if (Files.exists(directory, NOFOLLOW_LINKS) && !isEmptyDirectory(directory)) return;
+    private static @Nullable Path placeDirectory(Path directory, String name) throws IOException {
+        if (Files.exists(directory, NOFOLLOW_LINKS) && !isEmptyDirectory(directory)) return null;
         Folders.create(directory);
         AtomicFile.replace(directory.resolve(name), NOTE);
+        return directory.resolve(name);
     }
 
     private static boolean isEmptyDirectory(Path path) throws IOException {

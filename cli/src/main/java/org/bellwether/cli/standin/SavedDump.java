@@ -1,5 +1,8 @@
 package org.bellwether.cli.standin;
 
+import org.jspecify.annotations.Nullable;
+import org.bellwether.api.ClusterId;
+import java.util.function.Predicate;
 import java.util.concurrent.CancellationException;
 import java.util.List;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -37,6 +40,7 @@ final class SavedDump implements DumpFile {
     private final RedisFiles files;
     private final Path nodeDir;
     private final Path temporary;
+    private final Path stale;
     private volatile State state = new State(0, null);
     private volatile boolean isOpen;
 
@@ -44,6 +48,7 @@ final class SavedDump implements DumpFile {
         this.files = files;
         this.nodeDir = files.dir().resolve(ImageVolumes.NODE);
         this.temporary = files.dir().resolve(TEMPORARY);
+        this.stale = files.dir().resolve(STALE);
     }
 
     /// Reads the file's state, frees the space of an unfinished save, and retires the AOF. The node's
@@ -117,7 +122,7 @@ final class SavedDump implements DumpFile {
         Files.deleteIfExists(temporary);
         try (var out = new DumpOutput(temporary, save.dataBytes())) {
             // The backup job may run as another user.
-            for (var earlier : List.of(files.dir().resolve(STALE), path())) {
+            for (var earlier : List.of(stale, path())) {
                 if (Files.isRegularFile(earlier))
                     Files.setPosixFilePermissions(temporary,
                             Files.getPosixFilePermissions(earlier));
@@ -140,7 +145,7 @@ final class SavedDump implements DumpFile {
             keepDump();
         Files.move(temporary, path(), ATOMIC_MOVE);
         Folders.sync(files.dir());
-        Files.deleteIfExists(files.dir().resolve(STALE));
+        disposeOfStale(mark.cluster());
         retireAof();
         // An earlier save that the operator puts back must not be ignored.
         RedisChecksums.storedIn(nodeDir).without(files.dbfilename()).and(saved).storeIn(nodeDir);
@@ -151,7 +156,7 @@ final class SavedDump implements DumpFile {
     public void withdraw(String cluster) throws IOException {
         boolean isOfRedis6 = originalsOf(files).areOlderThanRedis7();
         try {
-            RedisGuard.placeForDump(files);
+            accept(RedisGuard.placeForDump(files));
         } finally {
             moveDumpAside(cluster);
         }
@@ -162,7 +167,8 @@ final class SavedDump implements DumpFile {
         if (!Files.isRegularFile(path())) return;
         var mark = SaveMark.readFrom(path());
         if (mark != null && mark.cluster().equals(cluster)) {
-            Files.move(path(), files.dir().resolve(STALE), ATOMIC_MOVE);
+            disposeOfStale(cluster);
+            Files.move(path(), stale, ATOMIC_MOVE);
         } else {
             keepDump();
             Files.deleteIfExists(path());
@@ -171,20 +177,42 @@ final class SavedDump implements DumpFile {
         Folders.sync(files.dir());
     }
 
+    /// Called when the RDB file is newer. The file of another cluster may be the last copy of its data.
+    private void disposeOfStale(String cluster) throws IOException {
+        if (files.dbfilename().equals(STALE)) return;
+        var mark = SaveMark.readFrom(stale);
+        if (mark != null && mark.cluster().equals(cluster))
+            Files.delete(stale);
+        else
+            moveAside(STALE);
+    }
+
+    /// Withdraws the file of a node whose directory is gone, if its cluster still serves. The file
+    /// is then no data for an import, and the new node joins.
+    boolean yieldTo(Predicate<ClusterId> isServed) throws IOException {
+        var mark = SaveMark.readFrom(Files.isRegularFile(path()) ? path() : stale);
+        if (mark == null || !isServed.test(ClusterId.parse(mark.cluster()))) return false;
+        moveDumpAside(mark.cluster());
+        return true;
+    }
+
+    /// The earlier release, to which a cluster can go back, refuses files that it does not know.
+    private void accept(@Nullable Path guard) throws IOException {
+        if (guard == null) return;
+        RedisChecksums.storedIn(nodeDir)
+                .and(RedisChecksums.of(guard, files.dir().relativize(guard).toString()))
+                .storeIn(nodeDir);
+    }
+
     /// A node writes no AOF, so one that Redis has left is stale from the first write on.
     private void retireAof() {
         try {
             moveAside(files.appendfilename());
-            var guard = RedisGuard.placeForAof(files);
-            // The earlier release, to which a cluster can go back, refuses files that it does not know.
-            if (guard != null) {
-                RedisChecksums.storedIn(nodeDir)
-                        .and(RedisChecksums.of(guard, files.appendfilename()))
-                        .storeIn(nodeDir);
-            }
+            accept(RedisGuard.placeForAof(files));
             if (Files.isRegularFile(path()))
                 RedisGuard.remove(files.dir().resolve(files.appenddirname()));
             moveAside(files.appenddirname());
+            if (!Files.isRegularFile(path())) accept(RedisGuard.placeForDump(files));
         } catch (IOException failed) {
             LoggerFactory.getLogger("bell").warn("cannot keep Redis from starting empty in {}: {}",
                     files.dir(), FailureReason.of(failed));

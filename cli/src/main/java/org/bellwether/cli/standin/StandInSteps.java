@@ -1,5 +1,8 @@
 package org.bellwether.cli.standin;
 
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.api.ClusterId;
+import java.util.function.Predicate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -91,9 +94,20 @@ final class StandInSteps implements StartSteps {
     }
 
     @Override
-    public void prepareFolder(boolean mustJoin, FirstNode first) throws StartException {
-        new RedisVolume(options.files(), options.nodeDir()).prepare(mustJoin, first::createIn);
+    public void prepareFolder(boolean mustJoin, Predicate<ClusterId> isServed, FirstNode first)
+            throws StartException {
+        new RedisVolume(options.files(), options.nodeDir()).prepare(returnsTo(isServed) || mustJoin,
+                first::createIn);
         isNewMember = !Bootstrap.isNode(options.nodeDir());
+    }
+
+    private boolean returnsTo(Predicate<ClusterId> isServed) throws StartException {
+        try {
+            return !Bootstrap.isNode(options.nodeDir()) && dump.yieldTo(isServed);
+        } catch (IOException failed) {
+            throw new StartException(
+                    "cannot move " + dump.path() + " aside: " + FailureReason.of(failed), failed);
+        }
     }
 
     @Override

@@ -18,7 +18,8 @@ class MemoryUsageTest {
 
     /// @param copies how often the collection stores each element
     @ParameterizedTest
-    @CsvSource({"RPUSH, 20000, 100, 1", "RPUSH, 500, 5000, 1", "SADD, 20000, 100, 1",
+    @CsvSource({"RPUSH, 20000, 100, 1", "RPUSH, 500, 5000, 1", "RPUSH, 50, 1000, 1",
+            "RPUSH, 2000, 1000, 1", "SADD, 20000, 100, 1",
             "ZADD, 10000, 100, 2"})
     void oneLargeElementCountsOnce_andNotAfterItsRemoval(String command, int count, int bytes,
             int copies, @TempDir Path dir) throws Exception {
@@ -26,7 +27,7 @@ class MemoryUsageTest {
             long small = (long) count * bytes * copies;
             add(client, command, Stream.of("x".repeat(LARGE_BYTES)));
             for (int from = 0; from < count; from += BATCH) {
-                add(client, command, IntStream.range(from, from + BATCH)
+                add(client, command, IntStream.range(from, Math.min(count, from + BATCH))
                         .mapToObj(i -> ("%0" + bytes + "d").formatted(i)));
             }
             assertAbout(small + (long) LARGE_BYTES * copies, client);

@@ -151,6 +151,12 @@ public final class ClusterRecovery {
                 founder(dir, node).peer(), node.lastMembership().members()));
     }
 
+    /// Returns the addresses that a stopped node has had. Reads only the log.
+    public static PublicAddresses addressesIn(Path dir) throws StartException {
+        var self = readLog(dir, node -> founder(dir, node));
+        return new PublicAddresses(self.http(), self.peer(), self.resp());
+    }
+
     /// Returns the newest security settings of a stopped node. Reads only the log.
     public static SecurityRecord securityIn(Path dir) throws StartException {
         return readLog(dir, node -> security(dir, node));

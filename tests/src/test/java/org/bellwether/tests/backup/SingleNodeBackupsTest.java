@@ -156,8 +156,7 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
         try (var _ = start(1 << 30)) {
             restores = new Restores(dir, schedule("--keep 1d").toString());
         }
-        ClusterRecovery.recover(dir.resolve("n1"), null, new PublicAddresses(Restores.address(port),
-                Restores.address(port + 1), RespAddresses.NONE));
+        Typed.run(Exit.OK, "recover", "--force", "--copy", "--dir", dir + "/n1");
         try (var _ = start(1 << 30)) {
             bell(Exit.NO, "backups now");
             assertSays("backups were disabled", bell(Exit.OK, "status"));

@@ -114,6 +114,14 @@ class NodeListTest {
         assertEquals(":2", ask(3, "INCR kept"));
         assertEquals(":1", ask(3, "DBSIZE"));
 
+        // The node's own dump.rdb is no data that it brings.
+        stop(first);
+        assertTrue(Files.exists(machines.folder(1).resolve("dump.rdb")));
+        Folders.delete(machines.folder(1).resolve("bellwether"));
+        first = startListed(1, secret);
+        first.awaitLine("serving");
+        awaitThreeVoters(1);
+
         loseVolume(first, 1);
         loseVolume(second, 2);
         first = startListed(1, secret);

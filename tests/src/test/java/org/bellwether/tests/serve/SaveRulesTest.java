@@ -80,6 +80,37 @@ class SaveRulesTest extends SaveFixture {
     }
 
     @Test
+    void theWithdrawnFileOfAnotherClusterIsKept() throws IOException {
+        try (var node = start("1 1"); var client = connect(node)) {
+            client.set("order", "only copy");
+            stop(node);
+        }
+        var onlyCopy = Files.move(dump(), elsewhere.resolve("stale"));
+        Folders.delete(volume.resolve("bellwether"));
+        try (var node = start("1 1"); var client = connect(node)) {
+            awaitSaved(client);
+            Files.copy(onlyCopy, volume.resolve("bellwether.stale"));
+            client.save();
+        }
+        assertEquals(-1,
+                Files.mismatch(onlyCopy, volume.resolve("bellwether.imported-1/bellwether.stale")));
+    }
+
+    @Test
+    void aSaveByRuleMakesUpForAFailedRequest() throws IOException {
+        try (var node = start("1 1"); var client = connect(node)) {
+            awaitSaved(client);
+            var obstacle = blockSaves();
+            assertThrows(JedisDataException.class, client::save);
+            long held = client.lastsave();
+            Folders.delete(obstacle);
+            Await.until("a later LASTSAVE",
+                    () -> client.incr("changes") > 0 && client.lastsave() > held);
+            awaitSaved(client);
+        }
+    }
+
+    @Test
     void aFileThatCannotBeRenewedGoes_unlessItWasRequested() throws IOException {
         appendonly = "no";
         try (var node = start("1 1"); var client = connect(node)) {

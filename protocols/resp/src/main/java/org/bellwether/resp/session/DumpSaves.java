@@ -100,8 +100,13 @@ public final class DumpSaves {
         return store.clusterMillis() / 1000;
     }
 
-    /// Returns the members that have not saved. A node that was removed does not count.
+    /// Returns the members that have not saved. A node that was removed does not count, and a node
+    /// without peers makes up for a failure with its next save by a rule.
     private List<ClusterView.Peer> unfinished(SaveNote note) {
+        if (isAlone() && note.stageOf(store.node().self().id()) == Stage.FAILED
+                && file.state().seconds() > note.askedSeconds()
+                && file.state().markOf(store.cluster().id()) != null)
+            return List.of();
         return store.cluster().members().stream()
                 .filter(peer -> note.unfinished().containsKey(peer.member().id())).toList();
     }

@@ -1,5 +1,6 @@
 package org.bellwether.machine.tree;
 
+import java.util.LongSummaryStatistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -8,36 +9,49 @@ import java.util.function.LongFunction;
 /// whole.
 ///
 /// A large element has a leaf nearly to itself, which its parent shows. Such leaves are sampled apart
-/// from the others, so that one large job does not stand for a queue of small ones.
+/// from the others, and the largest sample counts once, so that one large job does not stand for a
+/// queue of small ones.
 public final class TreeSample {
-    /// After so many bytes, a kind of leaf that has a sample gets no further one.
+    /// A kind of leaf gets no further sample once it has this many, and these bytes beside its largest.
+    private static final int SAMPLES_MIN = 5;
     private static final long READ_BYTES_MAX = 1 << 20;
     private static final int SPARSE_ELEMENTS_MAX = 2;
 
     private final LongFunction<Block> blocks;
     private final Stratum sparse = new Stratum();
     private final Stratum dense = new Stratum();
+    private final long bytes;
     private double innerBytes;
     private long readBytes;
 
     /// The leaves of one kind.
     private final class Stratum {
+        private final List<Long> candidates = new ArrayList<>();
         private double leaves;
-        private long samples;
-        private long sampledBytes;
 
         /// @param weight the number of blocks for which the parent of these leaves stands
         void add(List<Long> ids, int samplesMax, double weight) {
             leaves += weight * ids.size();
             int count = Math.min(ids.size(), samplesMax);
-            for (int i = 0; i < count && (samples == 0 || readBytes < READ_BYTES_MAX); i++) {
-                sampledBytes += read(ids.get(spread(i, count, ids.size()))).length();
-                samples++;
-            }
+            for (int i = 0; i < count; i++)
+                candidates.add(ids.get(spread(i, count, ids.size())));
         }
 
-        double bytes() {
-            return samples == 0 ? 0 : leaves * sampledBytes / samples;
+        /// Halves the distance between the samples in each round, so that it can stop at any time.
+        double measure() {
+            var sizes = new LongSummaryStatistics();
+            for (int gap = Integer.highestOneBit(candidates.size()); gap > 0; gap /= 2) {
+                for (int i = gap - 1; i < candidates.size() && !suffice(sizes); i += 2 * gap)
+                    sizes.accept(read(candidates.get(i)).length());
+            }
+            if (sizes.getCount() < 2) return leaves * sizes.getSum();
+            double usual = (double) (sizes.getSum() - sizes.getMax()) / (sizes.getCount() - 1);
+            return sizes.getMax() + (leaves - 1) * usual;
+        }
+
+        private static boolean suffice(LongSummaryStatistics sizes) {
+            return sizes.getCount() >= SAMPLES_MIN
+                    && sizes.getSum() - sizes.getMax() >= READ_BYTES_MAX;
         }
     }
 
@@ -45,11 +59,12 @@ public final class TreeSample {
     public TreeSample(Block root, LongFunction<Block> blocks, int leavesMax) {
         this.blocks = blocks;
         visit(root, leavesMax, 1);
+        this.bytes = Math.round(innerBytes + sparse.measure() + dense.measure());
     }
 
     /// Returns the size of all blocks.
     public long bytes() {
-        return Math.round(innerBytes + sparse.bytes() + dense.bytes());
+        return bytes;
     }
 
     /// Returns the size of the blocks that were read.
