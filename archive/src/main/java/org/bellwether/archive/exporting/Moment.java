@@ -43,7 +43,10 @@ record Moment(KeyView keys, Keyspace keyspace, WrittenRows written,
         boolean[] isFound = {false};
         for (int database = 0; database < Limits.DATABASES && !isFound[0]; database++) {
             keys.scanAll(database, Bytes.EMPTY, Bytes.EMPTY,
-                    (_, row) -> !(isFound[0] = test.test(RawValue.of(keyspace, row))));
+                    (_, row) -> {
+                        isFound[0] = test.test(RawValue.of(keyspace, row));
+                        return !isFound[0];
+                    });
         }
         return isFound[0];
     }

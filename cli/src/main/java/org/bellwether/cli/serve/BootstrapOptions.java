@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.bellwether.api.ClusterId;
-import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.cli.options.ArchiveOptions;

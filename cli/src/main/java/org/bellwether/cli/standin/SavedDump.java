@@ -14,14 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.archive.exporting.DumpFile;
-import org.bellwether.archive.exporting.RdbSnapshot;
 import org.bellwether.archive.exporting.SaveMark;
 import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.disk.Folders;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.RdbFormat;
-import org.bellwether.redis.dump.RdbOmission;
 import org.slf4j.LoggerFactory;
 
 /// Replaces Redis's RDB file with the node's data.

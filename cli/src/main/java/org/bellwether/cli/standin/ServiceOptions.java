@@ -13,7 +13,6 @@ import org.bellwether.cli.options.ImageVolumes;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.folder.AccessFiles;
 import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 

@@ -31,7 +31,7 @@ final class KeyReader {
     static final Outcome WRONG_TYPE = new Outcome.Refused(Refusal.WRONG_TYPE);
     /// See [Read.Inspect].
     private static final int INSPECTED_BYTES_MAX = 64;
-    private static final int SAMPLED_LEAVES = 16;
+    private static final int SAMPLED_LEAVES = 64;
 
     private final Keyspace keyspace;
     private final CallRunner calls;

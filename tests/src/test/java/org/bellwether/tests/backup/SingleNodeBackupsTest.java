@@ -1,7 +1,5 @@
 package org.bellwether.tests.backup;
 
-import org.bellwether.api.RespAddresses;
-import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.offline.ClusterRecovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -9,25 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.bellwether.cli.Typed;
-import org.bellwether.cli.terminal.Exit;
 import org.bellwether.disk.Folders;
 import org.bellwether.resp.NeedsRedis;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
-import org.bellwether.transport.Ports;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /// Backup jobs that only copy `dump.rdb`, and operators that only change the image back.

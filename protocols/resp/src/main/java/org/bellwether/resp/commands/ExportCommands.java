@@ -15,7 +15,6 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.exporting.Export;

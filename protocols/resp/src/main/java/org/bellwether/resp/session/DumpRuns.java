@@ -5,16 +5,10 @@ import java.util.function.BooleanSupplier;
 import java.util.concurrent.Executor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Setting;
 import org.bellwether.archive.exporting.DumpFile;
-import org.bellwether.archive.exporting.SaveMark;
-import org.bellwether.redis.dump.RdbFormat;
 
 /// Runs the work on the [DumpFile] on other threads, one piece at a time. A new piece cancels the
 /// running save, whose file it would replace anyway. Used on the event loop, where the futures
