@@ -1,5 +1,7 @@
 package org.bellwether.server;
 
+import org.bellwether.frontend.security.SecuritySettings;
+import java.util.Objects;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -297,7 +299,9 @@ class SecureNodeTest {
         }
         var backup = dir.resolve("backup");
         OfflineTools.backUp(dir.resolve("n1"), backup);
-        OfflineTools.restore(backup, config("restored"));
+        OfflineTools.restore(backup, config("restored"), new BackupRestore.NewCluster("n1", 3, false, false,
+                security -> security.next(Objects.requireNonNull(SecuritySettings.of(security))
+                        .withAuthorities(List.of(AUTHORITY)).encode())));
         ClusterRecovery.recover(dir.resolve("n1"), null);
         for (var made : Map.of("restored", "restore", "n1", "recover").entrySet()) {
             try (var _ = start(config(made.getKey()))) {

@@ -125,7 +125,7 @@ class RedeliveryScopeTest {
         take("user:alice:schedule", TAKE_DUE.replace(",'limit',0,1", "") + "#");
         for (var key : List.of("huey.schedule.a", "a:schedule"))
             take(key, TAKE_ALL_DUE + "#");
-        for (var key : List.of("huey.redis.a", "asgi:channel", "retry"))
+        for (var key : List.of("huey.redis.b", "asgi:channel", "retry"))
             take(key, "BZPOPMIN # 0");
         for (var key : List.of("messages__queue", "user:7:songs__queue", "a__queue:b"))
             take(key, "ZPOPMIN # 1");
@@ -135,7 +135,7 @@ class RedeliveryScopeTest {
         crash();
 
         assertKeys("queue:a mails rq:queue:a resque:queue:a resque:shop:queue:a schedule"
-                + " shop:production:retry huey.schedule.a huey.redis.a messages__queue");
+                + " shop:production:retry huey.schedule.a huey.redis.b messages__queue");
         awaitEvent("redelivery returned 1 job to 'mails': " + replica.view().self().name());
     }
 
