@@ -59,6 +59,11 @@ class KnownQueuesTest {
         set(Setting.REDELIVER_ALL, "yes");
     }
 
+    private void startUnprotected() throws Exception {
+        start(RulesVersion.NEWEST);
+        set(Setting.REDELIVER_AUTO, "no");
+    }
+
     @AfterEach
     void stop() throws Exception {
         cluster.close();
@@ -164,7 +169,7 @@ class KnownQueuesTest {
 
     @Test
     void aReplicaReportsTheQueuesOfAllNodes() throws Exception {
-        start(RulesVersion.NEWEST);
+        startUnprotected();
         set(Setting.REDELIVER_PREFIXES, "idle");
         set(Setting.REDELIVER_EXCLUDE, "tokens");
         run("RPUSH jobs a b c", "LMPOP 2 jobs tokens LEFT COUNT 2", "RPUSH b:wait a b",
@@ -194,7 +199,7 @@ class KnownQueuesTest {
 
     @Test
     void aQueueWithoutWorkersIsShownAfterAFlushASwapAndAHandover() throws Exception {
-        start(RulesVersion.NEWEST);
+        startUnprotected();
         // If the first survey ran during the pop of the reply, that list would get a note too.
         awaitQueues();
         run("RPUSH jobs a b", "LPOP jobs", "RPUSH reply a", "LPOP reply");

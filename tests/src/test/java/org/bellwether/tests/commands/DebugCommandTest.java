@@ -52,6 +52,7 @@ class DebugCommandTest {
                 Typed.run(Exit.USAGE, as("app", "debug " + archive()));
                 assertFalse(Files.exists(archive()));
                 Typed.run(Exit.USAGE, as("app", "log-level info --all"));
+                Typed.run(Exit.OK, as("admin", "config redeliver-auto no"));
                 Await.until("a queue without redelivery", () -> {
                     redis.lpush("unprotected-" + SECRET, SECRET);
                     redis.brpop(60, "unprotected-" + SECRET);

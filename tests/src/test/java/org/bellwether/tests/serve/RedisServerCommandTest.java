@@ -169,7 +169,7 @@ class RedisServerCommandTest {
     }
 
     @Test
-    void variablesAreFollowed_exceptByANodeThatRanWithoutThem() throws IOException {
+    void variablesAreFollowed_alsoByANodeThatRanWithoutThem() throws IOException {
         var variables = List.of("REDIS_PASSWORD=" + PASSWORD, "REDIS_DISABLE_COMMANDS=FLUSHDB");
         try (var node = start(port, variables); var client = connect(node, port)) {
             assertThrows(JedisDataException.class, () -> client.get("k"));
@@ -181,9 +181,9 @@ class RedisServerCommandTest {
         Files.deleteIfExists(dir.resolve("n" + port + "/redis-server.applied"));
         Files.deleteIfExists(dir.resolve("n" + port + "/bellwether/redis-server.applied"));
         try (var node = start(port, variables); var client = connect(node, port)) {
+            assertThrows(JedisDataException.class, () -> client.get("k"));
+            client.auth(PASSWORD);
             assertEquals("v", client.get("k"));
-            client.flushDB();
-            assertTrue(node.text().contains("REDIS_PASSWORD, REDIS_DISABLE"), node::text);
         }
     }
 
