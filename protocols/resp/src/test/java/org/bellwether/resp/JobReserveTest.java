@@ -110,6 +110,17 @@ class JobReserveTest {
     }
 
     @Test
+    void aProcessOfDramatiqThatPollsMayEnqueue() {
+        var heartbeat = "redis.call('zadd', 'dramatiq:__heartbeats__', 1, ARGV[1]) ";
+        var enqueue = heartbeat + "return redis.call('rpush', 'dramatiq:default', 'id')";
+        fill();
+        assertFalse(isRefused("EVAL", heartbeat + "redis.call('lpop', 'dramatiq:idle') return 0",
+                "0", "worker"));
+        assertFalse(isRefused("EVAL", enqueue, "0", "worker"));
+        assertTrue(isRefused("EVAL", enqueue, "0", "producer"));
+    }
+
+    @Test
     void onlyARetryOfCeleryIsAdmitted() {
         fill();
         assertTrue(isRefused("LPUSH", "mail", CELERY_TASK.formatted(0)));

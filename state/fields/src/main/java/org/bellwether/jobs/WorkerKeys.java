@@ -35,6 +35,11 @@ public final class WorkerKeys {
         return Stream.of(patterns).map(KeyName::new).toList();
     }
 
+    /// Whether each script of Dramatiq notes its process in this sorted set.
+    public static boolean holdsProcessIds(Bytes key) {
+        return LibraryQueue.textOf(key).endsWith(":__heartbeats__");
+    }
+
     /// Whether only a worker changes this key with such a command.
     public static boolean includes(Bytes key, QueueRole role) {
         var text = LibraryQueue.textOf(key);

@@ -77,7 +77,7 @@ final class JobReserve {
 
     /// Called for each write that is accepted.
     void onAccepted(WorkerSigns write) {
-        if (write.jobs() == WorkerSigns.Jobs.NONE) return;
+        if (write.jobs() == WorkerSigns.Jobs.NONE && write.takenIds().isEmpty()) return;
         if (write.jobs() == WorkerSigns.Jobs.UNKNOWN)
             doubtEndNanos = parts.loop().nanoTime() + DOUBT_NANOS;
         write.takenIds().forEach(takenIds::addLast);

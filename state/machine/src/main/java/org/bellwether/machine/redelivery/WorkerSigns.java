@@ -28,6 +28,7 @@ public final class WorkerSigns {
     private final List<Long> storedIds = new ArrayList<>();
     private boolean inspectsSteps;
     private int inspections;
+    private long processId = JobPayloads.NO_ID;
     private Jobs jobs = Jobs.NONE;
     private boolean hasTaken;
     private boolean isOfWorker;
@@ -62,6 +63,7 @@ public final class WorkerSigns {
         takenIds.clear();
         storedIds.clear();
         inspections = 0;
+        processId = JobPayloads.NO_ID;
         jobs = Jobs.NONE;
         hasTaken = false;
         isOfWorker = false;
@@ -77,7 +79,7 @@ public final class WorkerSigns {
         return jobs;
     }
 
-    /// Returns the [IDs][JobPayloads] of those [#jobs] that only their ID will show.
+    /// Returns the [IDs][JobPayloads] of those [#jobs] that only their ID will show, or of their worker.
     public List<Long> takenIds() {
         return takenIds;
     }
@@ -100,8 +102,10 @@ public final class WorkerSigns {
     }
 
     public void onStep(RequestPart step) {
-        if (!(step.request() instanceof Command command) || isOfWorker) return;
+        if (!(step.request() instanceof Command command)) return;
         var call = step.call();
+        if (call != null) followDramatiq(call);
+        if (isOfWorker) return;
         var role = call == null ? QueueRole.NONE : calls.roleOf(call);
         addsElements |= role.isAddition();
         isOfWorker = movesJob(call, role)
@@ -114,6 +118,18 @@ public final class WorkerSigns {
         }
         if (call != null && (role.isAddition() || call.signature().redisName().equals("hset")))
             onElements(call, role);
+    }
+
+    /// Each script of Dramatiq begins with the ID of its process. Only a worker's process polls, and it
+    /// also enqueues the delayed messages, which look like a producer's.
+    private void followDramatiq(StoreCall call) {
+        var name = call.signature().redisName();
+        if (name.equals("zadd") && WorkerKeys.holdsProcessIds(call.arguments().getFirst())) {
+            processId = JobPayloads.idIn(call.arguments().getLast());
+        } else if (name.equals("lpop") && processId != JobPayloads.NO_ID) {
+            isOfWorker = true;
+            if (!takenIds.contains(processId)) takenIds.add(processId);
+        }
     }
 
     /// The rotation of a list is no move of a job.
