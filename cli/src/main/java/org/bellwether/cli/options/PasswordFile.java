@@ -59,14 +59,15 @@ public final class PasswordFile {
     /// Like [#newPassword(Path)], for a caller that reports the warning itself.
     public static String newPassword(Path file, Consumer<String> warnings) {
         var password = spellingsOfNew(file).getFirst();
-        warnOfStrayCharacters(file, password, warnings);
+        warnOfStrayCharacters(file.toString(), password, warnings);
         return password;
     }
 
-    public static void warnOfStrayCharacters(Path file, String password,
+    /// @param source the name of a file or of a variable
+    public static void warnOfStrayCharacters(String source, String password,
             Consumer<String> warnings) {
         if (SavedText.value(password).equals(password)) return;
-        warnings.accept("the password in " + file + " has spaces or quotes around it"
+        warnings.accept("the password in " + source + " has spaces or quotes around it"
                 + (password.contains("\r") ? ", or a carriage return" : "")
                 + "; they are a part of it, and clients must send them");
     }

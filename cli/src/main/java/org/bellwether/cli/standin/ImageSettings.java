@@ -139,9 +139,9 @@ final class ImageSettings {
         for (var variable : all(Kind.PASSWORD).toList()) {
             var password = variable.value();
             if (password.length() == 0) throw variable.refusal(variable.written + " is empty");
-            if (variable.namesFile)
-                PasswordFile.warnOfStrayCharacters(Path.of(variable.written), password.toUtf8(),
-                        warnings);
+            PasswordFile.warnOfStrayCharacters(
+                    variable.namesFile ? variable.written : variable.name, password.toUtf8(),
+                    warnings);
             if (found != null && !found.value().equals(password))
                 throw variable.refusal("it differs from " + found.origin() + "; remove one");
             found = new Directive("requirepass", List.of(password), variable.name);

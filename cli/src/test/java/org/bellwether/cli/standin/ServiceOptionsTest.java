@@ -58,6 +58,13 @@ class ServiceOptionsTest {
     }
 
     @Test
+    void aCarriageReturnInTheVariableIsNamed() {
+        variables.put("REDIS_PASSWORD", "secret\r");
+        assertPassword("secret\r", start());
+        assertWarned("carriage return");
+    }
+
+    @Test
     void aPasswordFileWins_andMustHaveAPassword() throws IOException {
         variables.put("REDIS_PASSWORD", "secret");
         variables.put("REDIS_PASSWORD_FILE", root + "/file");

@@ -31,7 +31,7 @@ public final class FolderOwner implements AutoCloseable {
     /// The names of docs/formats.md, also while [AtomicFile] writes them.
     private static final Pattern NODE_FILES = Pattern
             .compile("log(\\.new|\\.removed|\\.before-recovery.*)?"
-                    + "|(tables|audit|evidence|restoring|join\\.(nonce|reserved)|seat|removed|duplicate|listen"
+                    + "|(tables|audit|evidence|restoring|join\\.(nonce|reserved|token)|seat|removed|duplicate|listen"
                     + "|copy|redis\\.sha256|admin\\.password|(cluster-file|redis-(options|server))\\.applied"
                     + "|nodes|secrets\\.adopted|lost-entries|set-aside(\\.new)?|scrub"
                     + "|ca\\.pem|node\\.(pid|token|http))(\\..*\\.part)?");

@@ -11,7 +11,7 @@ public enum SelfCheck {
     BACKUP_LOCATION(5, "could not upload backups", "check its mount, permissions or credentials"),
     /// The cluster would accept an empty node with this node's files.
     JOIN(5, "could not join again after losing its data",
-            "put the right file back; if the CA's key is lost, rotate the CA"),
+            "put the right file back; `bell ca save` writes the CA's key"),
     /// The configuration file is valid, and so are the files that a start reads.
     RESTART(5, "could not restart", "correct this before the node stops"),
     /// The operator's certificate can be loaded, and no renewal in its chain is overdue.
