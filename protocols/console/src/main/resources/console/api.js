@@ -11,7 +11,7 @@ export let Integrity;
 
 /**
  * @typedef {{id: string, name: string, role: string, voter: boolean, up: boolean, addresses: !Object<string, string>,
- *     lag: number, lag_ms: ?number, heard_ms: ?number, troubles: !Array<string>,
+ *     can_store: boolean, lag: number, lag_ms: ?number, heard_ms: ?number, troubles: !Array<string>,
  *     zone: ?string, preferred_leader: boolean, standby: boolean, integrity: (!Integrity|null|undefined),
  *     catch_up: ({percent: number, bytes_per_second: number, left_ms: ?number}|null|undefined)}}
  */

@@ -15,7 +15,7 @@ export const TROUBLES = {
 export function corruptionOf({integrity}) {
   if (!integrity) return '';
   if (integrity.data === 'repairing') return 'repairing its data';
-  return integrity.data !== 'intact' ? 'corrupt data' : integrity.corrupt_file ? 'corrupt file' : '';
+  return integrity.data === 'corrupt' ? 'corrupt data' : integrity.corrupt_file ? 'corrupt file' : '';
 }
 
 /** @param {!Member} member @return {string} the class of its colour */
@@ -33,7 +33,8 @@ function judge(cluster) {
   const down = cluster.members.filter(member => !member.up);
   const troubled = cluster.members.find(member => member.up && member.troubles.length > 0);
   const corrupt = cluster.members.find(member => member.up && corruptionOf(member) !== '');
-  const full = cluster.members.find(member => member.id === cluster.leader && member.troubles.includes('disk_full'));
+  const voters = cluster.members.filter(member => member.voter);
+  const full = voters.filter(member => member.up && member.troubles.includes('disk_full'));
   const behind = cluster.members.find(member => member.up && member.catch_up);
   const more = down.some(member => member.voter) ? 'more ' : '';
   const margin = cluster.failures_tolerated > 0 ? `${counted(cluster.failures_tolerated, more + 'node')} can fail without an outage.`
@@ -46,7 +47,10 @@ function judge(cluster) {
     return ['bad', `${corrupt.name} has found corruption.`,
       'It repairs itself if it can. If this lasts, take a backup before you restart it. Check its disk and memory.'];
   }
-  if (full) return ['bad', `The disk of the leader ${full.name} is full, so it refuses writes.`, TROUBLES['disk_full'][1]];
+  const leader = full.find(member => member.id === cluster.leader);
+  if (leader) return ['bad', `The disk of the leader ${leader.name} is full, so it refuses writes.`, TROUBLES['disk_full'][1]];
+  if (full.length > 0 && 2 * voters.filter(member => member.can_store).length <= voters.length)
+    return ['bad', 'Too few voters have disk space, so writes fail.', `Free space on ${full.map(member => member.name).join(' and ')}.`];
   if (down.length > 0)
     return ['warn', areDown(down) + '.', `${margin} Start ${down.length === 1 ? 'it' : 'them'} again, or join a new node and remove the old one.`];
   if (troubled) {
@@ -72,9 +76,9 @@ function judge(cluster) {
 export function withDown(cluster, names) {
   if (names.length === 0) return cluster;
   const members = cluster.members.map(member =>
-    member.up && names.includes(member.name) ? {...member, up: false, heard_ms: null, catch_up: null} : member);
+    member.up && names.includes(member.name) ? {...member, up: false, can_store: false, heard_ms: null, catch_up: null} : member);
   const voters = members.filter(member => member.voter);
-  const spare = voters.filter(member => member.up).length - Math.floor(voters.length / 2) - 1;
+  const spare = voters.filter(member => member.can_store).length - Math.floor(voters.length / 2) - 1;
   const leads = members.some(member => member.id === cluster.leader && member.up);
   return /** @type {!Cluster} */ ({...cluster, members, leader: leads ? cluster.leader : null,
     failures_tolerated: Math.max(0, Math.min(spare, cluster.failures_tolerated))});

@@ -48,7 +48,7 @@ public record ClusterEvent(long number, @Nullable Instant time, Kind kind, @Null
         NODE_WELL,
         /// This node replaced its stored data by a snapshot from another node.
         SNAPSHOT_INSTALLED,
-        /// A snapshot did not match its announced checksum.
+        /// A snapshot did not match its announced checksum, or does not fit on this node's disk.
         SNAPSHOT_REFUSED,
         /// A node's data differs from that of a majority of voters.
         STATE_DIVERGED,

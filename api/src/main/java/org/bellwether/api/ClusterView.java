@@ -42,8 +42,8 @@ public record ClusterView(ClusterId id, long term, @Nullable NodeId leader, int 
     /// Returns how many more voters may fail before writes stop; 0 also if they have stopped already.
     public int failuresTolerated() {
         var voters = members.stream().filter(peer -> peer.member().voter()).toList();
-        long up = voters.stream().filter(Peer::isUp).count();
-        return (int) Math.max(0, up - (voters.size() / 2 + 1));
+        long storing = voters.stream().filter(Peer::canStore).count();
+        return (int) Math.max(0, storing - (voters.size() / 2 + 1));
     }
 
     /// The state of one member.
@@ -71,6 +71,12 @@ public record ClusterView(ClusterId id, long term, @Nullable NodeId leader, int 
         /// Whether the node was heard within the last 2 s.
         public boolean isUp() {
             return sinceHeard != null && sinceHeard.compareTo(SILENCE_MAX) < 0;
+        }
+
+        /// Whether a quorum can count on the node: it is up, has disk space, and keeps up with the log.
+        public boolean canStore() {
+            return isUp() && catchUp == null && !troubles.contains(Trouble.DISK_FULL)
+                    && !troubles.contains(Trouble.FAR_BEHIND);
         }
     }
 

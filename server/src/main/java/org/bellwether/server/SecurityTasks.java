@@ -1,5 +1,6 @@
 package org.bellwether.server;
 
+import org.bellwether.frontend.connections.FatalErrors;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -96,8 +97,9 @@ final class SecurityTasks implements AutoCloseable {
     private static void guarded(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException | Error failed) {
             log.error("cannot make a new certificate; the old one stays", failed);
+            FatalErrors.escalate(failed);
         }
     }
 

@@ -155,6 +155,7 @@ public final class Server implements AutoCloseable {
                         config.memory().commandBytes()), folder.storage()),
                 transport, this::halted, new WrongTablesFolder(config.dir()),
                 LegacyRules.ALL, ReplaceableParts.standard()));
+        loops.onError(this::haltAfter);
         this.store = node.store();
         transport.renewOpenLinksIf(() -> new PeerMessage.LinkRenewed()
                 .isKnownIn(folder.storage().metadata().version()));
@@ -322,6 +323,19 @@ public final class Server implements AutoCloseable {
         var duplicate = new DuplicateNodeException(listed.id(), other);
         throw new StartException(duplicate.getMessage() + ": " + RecoveryAdvice
                 .forDuplicate(listed.http().port() == 0 ? null : listed.http()), duplicate);
+    }
+
+    /// For a node that has the process to itself: an [Error] that ends any thread halts it.
+    public void adoptAllThreads() {
+        loops.adoptAllThreads();
+    }
+
+    private void haltAfter(Throwable error) {
+        try {
+            loop.execute(() -> node.halt(error));
+        } catch (RejectedExecutionException hasEnded) {
+            onHalt.accept(error);
+        }
     }
 
     /// A removed node answers its pending requests before it stops.

@@ -299,9 +299,11 @@ class SecureNodeTest {
         }
         var backup = dir.resolve("backup");
         OfflineTools.backUp(dir.resolve("n1"), backup);
-        OfflineTools.restore(backup, config("restored"), new BackupRestore.NewCluster("n1", 3, false, false,
-                security -> security.next(Objects.requireNonNull(SecuritySettings.of(security))
-                        .withAuthorities(List.of(AUTHORITY)).encode())));
+        OfflineTools.restore(backup, config("restored"),
+                new BackupRestore.NewCluster("n1", 3, false, false,
+                        security -> security
+                                .next(Objects.requireNonNull(SecuritySettings.of(security))
+                                        .withAuthorities(List.of(AUTHORITY)).encode())));
         ClusterRecovery.recover(dir.resolve("n1"), null);
         for (var made : Map.of("restored", "restore", "n1", "recover").entrySet()) {
             try (var _ = start(config(made.getKey()))) {

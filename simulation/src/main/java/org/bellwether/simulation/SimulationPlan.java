@@ -34,7 +34,9 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
     static final List<Scenario> SCENARIOS = List.of(SnapshotScenarios.SNAPSHOT_OVERTAKEN,
             SnapshotScenarios.LATE_SYNC_REPORT, LeadershipScenarios.CANDIDATE_WITHOUT_REPLIES,
             SnapshotScenarios.REPAIR_FROM_BEHIND, LeadershipScenarios.RETURNING_LEADER,
-            SnapshotScenarios.RECEIPT_IN_SNAPSHOT, ZoneDrill.SCENARIO);
+            SnapshotScenarios.RECEIPT_IN_SNAPSHOT, ZoneDrill.SCENARIO,
+            DiskScenarios.MINORITY_FILLS, DiskScenarios.MINORITY_FILLS.withNodes(5),
+            DiskScenarios.ALL_FILL, DiskScenarios.OLD_TABLES_IN_THE_WAY);
 
     private static final int KIB = 1024;
     static final int VALUE_BYTES_MAX = 2 * KIB;

@@ -162,6 +162,11 @@ abstract class BuggyLog implements LogStore {
     }
 
     @Override
+    public long compactableBytes() {
+        return real.compactableBytes();
+    }
+
+    @Override
     public LogSpace prepare() throws IOException {
         return real.prepare();
     }

@@ -34,6 +34,10 @@ record PatchedBug(PlantedBug bug, Path file, String right, String wrong) {
                     node("writes/JobReserve"), "if (write.hasTaken()) return;",
                     "if (isShort || !isShort) return;"),
             new PatchedBug(
+                    bug("last intact tables are dropped", FullDiskScenarios.LAST_INTACT_TABLES,
+                            "no other node has intact ones"),
+                    node("room/DiskRoom"), "|| parts.repair().tables() != TableState.INTACT", ""),
+            new PatchedBug(
                     bug("late forward runs", HungNodeScenarios.DELAYED_FORWARD, "has replaced"),
                     node("writes/LateForwards"), "new TreeSet<>(answer.indexes())::contains",
                     "_ -> true"),

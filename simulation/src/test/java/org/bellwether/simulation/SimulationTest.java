@@ -83,7 +83,8 @@ class SimulationTest {
             FaultCounts.Kind.PIPELINES_ENDED, FaultCounts.Kind.PIPELINES_RESUMED,
             FaultCounts.Kind.PIPELINES_CHECKED, FaultCounts.Kind.FORWARDS_DROPPED,
             FaultCounts.Kind.BAD_BLOCKS, FaultCounts.Kind.DAMAGED_TABLE_FILES,
-            FaultCounts.Kind.PLACEHOLDERS, FaultCounts.Kind.DISTURBED_REPAIRS,
+            FaultCounts.Kind.PLACEHOLDERS, FaultCounts.Kind.DROPPED_TABLES,
+            FaultCounts.Kind.DISTURBED_REPAIRS,
             FaultCounts.Kind.DAMAGED_LOGS, FaultCounts.Kind.SLOW_READERS,
             FaultCounts.Kind.HALF_CLOSES, FaultCounts.Kind.CLIENT_TIMEOUTS,
             FaultCounts.Kind.RECONNECTS);
@@ -133,6 +134,10 @@ class SimulationTest {
     @Test
     void aStepOfAllClocksIsNoDowntime_alsoBeforeTheFirstHeartbeat() {
         ScenarioRuns.assertRealCodePasses(TimeScenarios.EARLY_STEP);
+        // Only in some runs does a follower get the leader's time before its first heartbeat.
+        var summary = Simulations.run(1, ScenarioRuns.SEEDS_MAX,
+                Wiring.REAL.withScenario(TimeScenarios.EARLY_STEP));
+        assertTrue(summary.failures().isEmpty(), summary.describe());
     }
 
     @Test

@@ -77,7 +77,7 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new PeerMessage.Ping(1), new PeerMessage.Pong(1, PeerMessage.Vitals.NONE),
                 new PeerMessage.CorruptionReport(MEMBER.id()),
                 new PeerMessage.SnapshotRequest(1, 2),
-                new PeerMessage.SnapshotBegin(1, SnapshotHeadTarget.heads().getLast()),
+                new PeerMessage.SnapshotBegin(1, SnapshotHeadTarget.heads().getLast(), 9),
                 new PeerMessage.SnapshotSlice(1, 2, true, PAYLOAD),
                 new PeerMessage.SnapshotGone(1), new PeerMessage.PieceOffer(1, 9),
                 new PeerMessage.PieceRequest(1, 9), new PeerMessage.Piece(1, 6, PAYLOAD),

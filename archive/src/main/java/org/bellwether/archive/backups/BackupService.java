@@ -102,6 +102,8 @@ public final class BackupService implements AutoCloseable {
     private void follow() {
         var settings = store.settings();
         if (timer == null || settings.note(BackupNote.NAME).equals(noteText)) return;
+        // A node that has dropped its tables has no settings.
+        if (store.node().appliedIndex() == 0) return;
         noteText = settings.note(BackupNote.NAME);
         var before = note;
         var now = BackupNote.of(settings);

@@ -25,10 +25,12 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
         @Nullable Rules rules, String security, @Nullable WriteLimit writeLimit) {
 
     /// @param up whether the asked node or the leader has heard the node lately
+    /// @param canStore whether it is up, has disk space, and keeps up with the log
     /// @param resp empty if the node has no port for Redis clients
     /// @param etcd the same for etcd clients
     /// @param zone empty if the node has none
-    public record Row(String id, String name, String role, boolean voter, boolean up, String http,
+    public record Row(String id, String name, String role, boolean voter, boolean up,
+            boolean canStore, String http,
             String peer, String resp, String etcd,
             long applied, long lag, long lagBytes, long lagMillis, long heardMillis,
             @Nullable CatchUp catchUp, List<String> troubles, String zone, boolean preferredLeader,
@@ -138,10 +140,10 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
         var rows = new ArrayList<Row>();
         for (var member : NodeJson.objects(fields, "members")) {
             var addresses = member.get("addresses") instanceof Map<?, ?> given ? given : Map.of();
+            boolean isUp = !Boolean.FALSE.equals(member.get("up"));
             rows.add(new Row(NodeJson.text(member, "id"), NodeJson.text(member, "name"),
                     NodeJson.text(member, "role"), Boolean.TRUE.equals(member.get("voter")),
-                    // Nodes of earlier versions do not tell.
-                    !Boolean.FALSE.equals(member.get("up")),
+                    isUp, isUp && !Boolean.FALSE.equals(member.get("can_store")),
                     NodeJson.text(addresses, "http"), NodeJson.text(addresses, "peer"),
                     NodeJson.text(addresses, "resp"), NodeJson.text(addresses, "etcd"),
                     NodeJson.number(member, "applied_index"), NodeJson.number(member, "lag"),

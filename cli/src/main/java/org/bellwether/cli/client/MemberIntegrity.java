@@ -7,7 +7,7 @@ import java.util.Map;
 /// The field `integrity` of a member in the answer to `GET /v1/cluster`. Times are in milliseconds
 /// since 1970, and negative for never.
 ///
-/// @param data `intact`, `corrupt` or `repairing`
+/// @param data `intact`, `corrupt`, `repairing` or `dropped`
 public record MemberIntegrity(String name, String data, boolean hasCorruptFile, long scrubbedMillis,
         long repairs, long repairedMillis) {
     /// Leaves out the members of which the node knows nothing, as before cluster version 9.
@@ -25,6 +25,6 @@ public record MemberIntegrity(String name, String data, boolean hasCorruptFile, 
     }
 
     public boolean hasCorruptData() {
-        return !data.equals("intact");
+        return data.equals("corrupt") || data.equals("repairing");
     }
 }

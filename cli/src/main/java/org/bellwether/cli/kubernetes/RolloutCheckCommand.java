@@ -101,7 +101,7 @@ final class RolloutCheckCommand implements Runnable {
 
     /// A node whose disk has stalled still applies entries, but cannot help to commit them.
     private static boolean isDependable(Row node) {
-        return isHealthy(node) && !node.troubles().contains("slow_disk");
+        return node.canStore() && !node.troubles().contains("slow_disk");
     }
 
     /// Returns the number of a node's pod, or -1 for a node outside the StatefulSet.

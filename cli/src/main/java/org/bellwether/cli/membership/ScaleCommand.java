@@ -94,6 +94,10 @@ public final class ScaleCommand implements Runnable {
             if (!node.up()) throw refusal(node.name() + " is to stay, but is down");
             if (node.catchUp() != null)
                 throw refusal(node.name() + " is to stay, but is still catching up");
+            if (!node.canStore()
+                    && status.members().stream().anyMatch(row -> !isKept(row) && row.canStore()))
+                throw refusal(
+                        node.name() + " is to stay, but cannot store writes; see `bell status`");
         }
     }
 

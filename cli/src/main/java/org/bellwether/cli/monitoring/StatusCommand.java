@@ -77,7 +77,7 @@ public final class StatusCommand implements Runnable {
         System.out.println(availability(status));
         var corrupt = integrity.stream().filter(MemberIntegrity::hasCorruptData)
                 .map(MemberIntegrity::name).toList();
-        if (!corrupt.isEmpty()) System.out.println(intactCopies(status, corrupt));
+        if (!corrupt.isEmpty()) System.out.println(intactCopies(status, integrity));
         printNames("preferred leaders", status, Row::preferredLeader);
         printNames("standbys", status, Row::standby);
         for (var row : status.members()) {
@@ -161,20 +161,28 @@ public final class StatusCommand implements Runnable {
         }
         long voters = status.members().stream().filter(Row::voter).count();
         long up = status.members().stream().filter(row -> row.voter() && row.up()).count();
-        long majority = voters / 2 + 1;
+        var unable = status.members().stream()
+                .filter(row -> row.voter() && row.up() && !row.canStore())
+                .map(Row::name).toList();
+        long spare = up - unable.size() - (voters / 2 + 1);
         return (down.isEmpty() ? "" : "down: " + String.join(", ", down) + "; ")
                 + up + " of " + voters + (voters == 1 ? " voter" : " voters")
                 + (up == 1 ? " is up" : " are up")
-                + (up < majority
-                        ? ", but writes need " + majority
-                        : up == majority
+                + (unable.isEmpty()
+                        ? ""
+                        : " (" + String.join(", ", unable) + " cannot store writes)")
+                + (spare < 0
+                        ? ", but writes need " + (voters / 2 + 1)
+                        : spare == 0
                                 ? "; writes stop if one fails"
-                                : "; " + (up - majority) + " more may fail");
+                                : "; " + spare + " more may fail");
     }
 
-    private static String intactCopies(ClusterStatus status, List<String> corrupt) {
+    private static String intactCopies(ClusterStatus status, List<MemberIntegrity> integrity) {
+        var lacking = integrity.stream().filter(each -> !each.data().equals("intact"))
+                .map(MemberIntegrity::name).toList();
         var intact = status.members().stream()
-                .filter(row -> row.up() && !corrupt.contains(row.name())).map(Row::name).toList();
+                .filter(row -> row.up() && !lacking.contains(row.name())).map(Row::name).toList();
         return intact.isEmpty()
                 ? "no running node has intact data: start one that has, restore a backup, or save"
                         + " the rest with `bell backup --dir DIR --partial FILE`"

@@ -206,6 +206,7 @@ public final class ServeCommand implements Runnable {
             halt(log, output, why);
         }, check, steps::beforeClients);
         owner.ignoreSignals();
+        server.adoptAllThreads();
         if (addresses.host() != null) ListenHost.remember(dir, addresses.host());
         options.bootstrap.watchClusterFile(server);
         HeapSizer.start();

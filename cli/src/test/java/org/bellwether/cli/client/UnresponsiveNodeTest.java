@@ -173,7 +173,8 @@ class UnresponsiveNodeTest {
     void silentNodesAreNotCompared() throws IOException {
         try (var mute = Mute.after("")) {
             var at = mute.address().toString();
-            var row = new Row("n1", "n1", "voter", true, true, at, at, "", "", 0, 0, 0, 0, 0, null,
+            var row = new Row("n1", "n1", "voter", true, true, true, at, at, "", "", 0, 0, 0, 0, 0,
+                    null,
                     List.of(), "", false, false);
             var failed = assertThrows(Failure.class,
                     () -> VerifyCommand.openAll(List.of(row),

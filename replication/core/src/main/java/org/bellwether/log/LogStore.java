@@ -64,6 +64,9 @@ public interface LogStore extends AutoCloseable {
     /// @return the base: the position before the first entry that the log still holds
     Position compact(long through, long keepBytes) throws IOException;
 
+    /// Returns the most that [#compact] could free.
+    long compactableBytes();
+
     /// Replaces the log by an empty one that begins after `base`. The snapshot of the state as of
     /// `base` must already be durable.
     ///

@@ -534,6 +534,11 @@ public final class SegmentedLog implements LogStore {
         });
     }
 
+    @Override
+    public long compactableBytes() {
+        return (segments.size() - 1L) * config.segmentBytes();
+    }
+
     /// Returns the segments, for a verification on another thread.
     public List<SegmentFile> segmentFiles() throws IOException {
         requireFinished();

@@ -281,16 +281,21 @@ final class EntryApplier {
     }
 
     void snapshotInstalled(SnapshotHead head) {
-        early.truncated(0);
-        slicer.cancel();
         events.add(Kind.SNAPSHOT_INSTALLED, null, head.position().term(),
                 "a snapshot as of entry " + head.position().index() + " was installed, "
                         + machine.catalog().allKeys(head.metadata().keys()) + " keys");
-        time.tablesReplaced(head.position().term());
-        machine.tablesReplaced();
-        reads.tablesReplaced();
+        tablesReplaced(head.position().term());
         cluster.applyMembership(head.membership(), false);
         writes.snapshotInstalled(head.position());
+    }
+
+    /// @param term of the last entry in the new tables
+    void tablesReplaced(long term) {
+        early.truncated(0);
+        slicer.cancel();
+        time.tablesReplaced(term);
+        machine.tablesReplaced();
+        reads.tablesReplaced();
     }
 
     /// Returns whether the entry was committed just now, so that its cluster event can get the

@@ -193,8 +193,8 @@ public final class Node {
     }
 
     /// Stops the node after a failure. It sends nothing more, because its state may be wrong.
-    /// Later failures are ignored.
-    void halt(Throwable why) {
+    /// Later failures are ignored. Called on the loop.
+    public void halt(Throwable why) {
         if (isClosed()) return;
         try {
             wiring.maintenance.repair().halting(why);

@@ -19,7 +19,6 @@ import org.bellwether.memory.MemoryAccount;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.checksums.RepairParts;
-import org.bellwether.node.checksums.TableRepair;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
@@ -150,7 +149,7 @@ final class NodeWiring {
         this.maintenance = new StateMaintenance(settings, platform, local, transport, logWriter,
                 unsynced,
                 new RepairParts(replaceable.checksumQuorum(), parts.wrongTables(), logApplier),
-                context, events, cycles, cycles::snapshotInstalled);
+                context, events, cycles);
         this.time = new ClusterTime(settings, platform, local, transport, context,
                 cycles::hasEntryUnderWay);
         this.expired = new ExpiredRows(settings, local, context, time, maintenance.flushedKeys());
@@ -242,7 +241,7 @@ final class NodeWiring {
     }
 
     /// The calls from one part to a part that depends on it. No constructor may make them.
-    private final class Cycles implements LeaderReads, TableRepair.Owner {
+    private final class Cycles implements LeaderReads, StateMaintenance.Owner {
         /// Three parts make requests of their own, which need the checks of a client's request:
         /// uploads write their pieces, watches turn the history on, and blocking calls read.
         NodeStore store() {
@@ -254,8 +253,15 @@ final class NodeWiring {
             return applier.apply(entry);
         }
 
-        void snapshotInstalled(SnapshotHead head) {
+        @Override
+        public void snapshotInstalled(SnapshotHead head) {
             applier.snapshotInstalled(head);
+            messages.lost();
+        }
+
+        @Override
+        public void tablesDropped() {
+            applier.tablesReplaced(0);
             messages.lost();
         }
 

@@ -50,7 +50,7 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 }
                 case PeerMessage.OfNodes status -> {
                     cluster.received(driver.raft(), from, status);
-                    time.received(driver.raft(), from, status);
+                    time.received(driver.raft(), status);
                 }
                 case PeerMessage.Integrity state -> maintenance.integrity().received(from, state);
                 case PeerMessage.OfClocks about -> time.wallClocks().received(from, about);
@@ -61,6 +61,8 @@ record PeerReceiver(NodeId self, NodeContext context, TickTimer timer, RaftDrive
                 case PeerMessage.OfQueues about -> queues.received(from, about);
                 case PeerMessage.OfWaits about -> waits.received(from, about);
                 case PeerMessage.OfSnapshot part -> maintenance.received(from, part);
+                case PeerMessage.OfDrops about ->
+                    maintenance.room().received(driver.raft(), from, about);
                 case PeerMessage.PieceOffer offer -> assembler.received(from, offer);
                 case PeerMessage.PieceRequest request -> sender.received(from, request);
                 case PeerMessage.Piece piece -> {

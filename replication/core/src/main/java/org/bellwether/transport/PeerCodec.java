@@ -85,6 +85,11 @@ public final class PeerCodec {
     static final int LATE_FORWARD = 76;
     static final int WANTED_WRITES = 77;
     static final int WORKER_REFUSED = 78;
+    static final int SNAPSHOT_DECLINED = 79;
+    static final int DROP_REQUEST = 80;
+    static final int TABLES_QUERY = 81;
+    static final int TABLES_REPORT = 82;
+    static final int DROP_PERMIT = 83;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -104,6 +109,7 @@ public final class PeerCodec {
     private static final int DECIDED = 1;
     private static final int UNDECIDED = 2;
     private static final int WAITING_CLIENTS_BIT = 64;
+    private static final int HEADROOM_BIT = 2;
 
     /// Length and checksum of each payload.
     private static final int PAYLOAD_FIELDS_BYTES = 8;
@@ -172,11 +178,21 @@ public final class PeerCodec {
             case PeerMessage.StatusBroadcast status -> encodeStatus(status);
             case PeerMessage.SnapshotRequest(long transfer, int part) ->
                 finish(begin(32).u8(SNAPSHOT_REQUEST).i64(transfer).i32(part), List.of());
-            case PeerMessage.SnapshotBegin(long transfer, var head) -> {
+            case PeerMessage.SnapshotBegin(long transfer, var head, long bytes) -> {
                 var out = begin(256 + head.membership().bytes());
                 head.write(out.u8(SNAPSHOT_BEGIN).i64(transfer));
-                yield finish(out, List.of());
+                yield finish(bytes > 0 ? out.i64(bytes) : out, List.of());
             }
+            case PeerMessage.SnapshotDeclined(long transfer) ->
+                finish(begin(32).u8(SNAPSHOT_DECLINED).i64(transfer), List.of());
+            case PeerMessage.DropRequest(long id) ->
+                finish(begin(32).u8(DROP_REQUEST).i64(id), List.of());
+            case PeerMessage.TablesQuery(long id) ->
+                finish(begin(32).u8(TABLES_QUERY).i64(id), List.of());
+            case PeerMessage.TablesReport(long id, long appliedIndex) ->
+                finish(begin(32).u8(TABLES_REPORT).i64(id).i64(appliedIndex), List.of());
+            case PeerMessage.DropPermit(long id, long index) ->
+                finish(begin(32).u8(DROP_PERMIT).i64(id).i64(index), List.of());
             case PeerMessage.SnapshotSlice(long transfer, int part, boolean last, var rows) ->
                 withPayload(begin(64).u8(SNAPSHOT_SLICE).i64(transfer).i32(part).bool(last), rows);
             case PeerMessage.SnapshotGone(long transfer) ->
@@ -185,10 +201,11 @@ public final class PeerCodec {
             case PeerMessage.PublishedCount(long process, long messages) ->
                 finish(begin(32).u8(PUBLISHED_COUNT).i64(process).i64(messages), List.of());
             // The first release takes a negative time for a fast disk.
-            case PeerMessage.Health(int unsyncedMillis, boolean full, boolean starved, boolean hasWaitingClients) -> {
+            case PeerMessage.Health(int unsyncedMillis, boolean full, boolean starved, boolean hasWaitingClients, boolean hasHeadroom) -> {
                 var out = begin(32).u8(HEALTH).i32(starved ? ~unsyncedMillis : unsyncedMillis)
                         .bool(full);
-                yield finish(hasWaitingClients ? out.bool(true) : out, List.of());
+                int flags = (hasWaitingClients ? 1 : 0) + (hasHeadroom ? HEADROOM_BIT : 0);
+                yield finish(flags == 0 ? out : out.u8(flags), List.of());
             }
             case PeerMessage.Healths(var nodes) -> {
                 var out = begin(32 + NODE_HEALTH_BYTES * nodes.size()).u8(HEALTHS)
@@ -434,7 +451,13 @@ public final class PeerCodec {
             case COUNTED_PUBLISHED -> readPublished(in, payloads, readCount(in), in.natural());
             case PUBLISHED_COUNT -> readCount(in);
             case SNAPSHOT_REQUEST -> new PeerMessage.SnapshotRequest(in.i64(), in.i32());
-            case SNAPSHOT_BEGIN -> new PeerMessage.SnapshotBegin(in.i64(), SnapshotHead.read(in));
+            case SNAPSHOT_BEGIN -> new PeerMessage.SnapshotBegin(in.i64(), SnapshotHead.read(in),
+                    in.isAtEnd() ? 0 : in.natural());
+            case SNAPSHOT_DECLINED -> new PeerMessage.SnapshotDeclined(in.i64());
+            case DROP_REQUEST -> new PeerMessage.DropRequest(in.i64());
+            case TABLES_QUERY -> new PeerMessage.TablesQuery(in.i64());
+            case TABLES_REPORT -> new PeerMessage.TablesReport(in.i64(), in.natural());
+            case DROP_PERMIT -> new PeerMessage.DropPermit(in.i64(), in.natural());
             case SNAPSHOT_SLICE -> new PeerMessage.SnapshotSlice(in.i64(), in.i32(), in.bool(),
                     readPayload(in, payloads));
             case SNAPSHOT_GONE -> new PeerMessage.SnapshotGone(in.i64());
@@ -478,8 +501,10 @@ public final class PeerCodec {
     private static PeerMessage readHealth(FieldReader in) {
         int millis = in.i32();
         boolean starved = millis < 0;
-        return new PeerMessage.Health(starved ? ~millis : millis, in.bool(), starved,
-                !in.isAtEnd() && in.bool());
+        boolean full = in.bool();
+        int flags = in.isAtEnd() ? 0 : in.u8();
+        return new PeerMessage.Health(starved ? ~millis : millis, full, starved, (flags & 1) != 0,
+                (flags & HEADROOM_BIT) != 0);
     }
 
     private static PeerMessage readHealths(FieldReader in) {
@@ -524,6 +549,7 @@ public final class PeerCodec {
             case INTACT -> 0;
             case CORRUPT -> 1;
             case REPAIRING -> 2;
+            case DROPPED -> 3;
         };
     }
 

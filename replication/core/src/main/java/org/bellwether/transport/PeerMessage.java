@@ -205,14 +205,16 @@ public sealed interface PeerMessage {
     /// @param starved        whether the node gets too little processor time
     /// @param hasWaitingClients whether clients wait for admission; only under version 8 of the
     ///                          rules
+    /// @param hasHeadroom    whether its disk is far from full; only under version 10
     record Health(int unsyncedMillis, boolean full, boolean starved,
-            boolean hasWaitingClients) implements OfNodes {
+            boolean hasWaitingClients, boolean hasHeadroom) implements OfNodes {
         public Health(int unsyncedMillis, boolean full, boolean starved) {
-            this(unsyncedMillis, full, starved, false);
+            this(unsyncedMillis, full, starved, false, false);
         }
 
         @Override
         public int firstVersion() {
+            if (hasHeadroom) return RulesVersion.V10;
             return hasWaitingClients ? RulesVersion.V8 : RulesVersion.V1;
         }
     }
@@ -274,9 +276,32 @@ public sealed interface PeerMessage {
     record Integrity(NodeIntegrity state) implements PeerMessage {
         @Override
         public int firstVersion() {
-            return RulesVersion.V9;
+            return state.tables() == NodeIntegrity.TableState.DROPPED
+                    ? RulesVersion.V10
+                    : RulesVersion.V9;
         }
     }
+
+    /// Messages by which a node gets permission to delete its tables.
+    sealed interface OfDrops extends PeerMessage {
+        @Override
+        default int firstVersion() {
+            return RulesVersion.V10;
+        }
+    }
+
+    /// Asks the leader for a [DropPermit].
+    record DropRequest(long id) implements OfDrops {}
+
+    /// Asks a voter for a [TablesReport].
+    record TablesQuery(long id) implements OfDrops {}
+
+    /// @param appliedIndex the last entry that is in both the sender's tables and its synced log; 0
+    ///                     unless the tables are intact, and the sender keeps them
+    record TablesReport(long id, long appliedIndex) implements OfDrops {}
+
+    /// @param index a majority has intact tables with this entry, so the log up to it may go too
+    record DropPermit(long id, long index) implements OfDrops {}
 
     /// Messages by which nodes read each other's wall clocks.
     sealed interface OfClocks extends PeerMessage {}
@@ -547,10 +572,20 @@ public sealed interface PeerMessage {
     }
 
     /// The first response of a transfer.
-    record SnapshotBegin(long transfer, SnapshotHead head) implements OfSnapshot {
+    ///
+    /// @param bytes about the disk space that the snapshot needs; 0 before version 10
+    record SnapshotBegin(long transfer, SnapshotHead head, long bytes) implements OfSnapshot {
         @Override
         public int firstVersion() {
-            return RulesVersion.V1;
+            return bytes > 0 ? RulesVersion.V10 : RulesVersion.V1;
+        }
+    }
+
+    /// The receiver has no space for the snapshot.
+    record SnapshotDeclined(long transfer) implements OfSnapshot {
+        @Override
+        public int firstVersion() {
+            return RulesVersion.V10;
         }
     }
 

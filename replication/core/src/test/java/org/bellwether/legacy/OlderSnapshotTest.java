@@ -144,7 +144,7 @@ class OlderSnapshotTest implements Loop, Transport {
         long transfer = last(PeerMessage.SnapshotRequest.class).transfer();
         try (var state = senderTables.view()) {
             receiver().received(FIRST, new PeerMessage.SnapshotBegin(transfer,
-                    new SnapshotHead(1, MEMBERS.bootstrapEntry(), state.metadata())));
+                    new SnapshotHead(1, MEMBERS.bootstrapEntry(), state.metadata()), 0));
             runAll(background);
 
             tables.commitFault = FaultyStorage.CommitFault.BEHIND;

@@ -109,7 +109,7 @@ final class RandomMessages {
         all.add(new PeerMessage.CorruptionReport(node()));
         all.add(new PeerMessage.SnapshotRequest(random.nextLong(), random.nextInt(1_000)));
         all.add(new PeerMessage.SnapshotBegin(random.nextLong(), new SnapshotHead(natural(),
-                Entry.of(position(), Entry.Kind.MEMBERSHIP, payload()), metadata())));
+                Entry.of(position(), Entry.Kind.MEMBERSHIP, payload()), metadata()), natural()));
         all.add(new PeerMessage.SnapshotSlice(random.nextLong(), random.nextInt(1_000),
                 random.nextBoolean(), payload()));
         all.add(new PeerMessage.PieceOffer(random.nextLong(), random.nextInt(1 << 28)));
@@ -125,7 +125,7 @@ final class RandomMessages {
         all.add(new PeerMessage.LateJobs(List.of(random.nextLong()), random.nextBoolean()));
         all.add(new PeerMessage.JobsRecorded(List.of(random.nextLong())));
         all.add(new PeerMessage.Integrity(new NodeIntegrity(
-                List.of(NodeIntegrity.TableState.values()).get(random.nextInt(3)), new ScrubStatus(
+                List.of(NodeIntegrity.TableState.values()).get(random.nextInt(4)), new ScrubStatus(
                         random.nextBoolean(), random.nextBoolean(), natural(), natural(),
                         natural()))));
         all.add(new PeerMessage.ClockRequest(random.nextLong()));
@@ -135,6 +135,12 @@ final class RandomMessages {
         all.add(new PeerMessage.PlannedStop(random.nextBoolean()));
         all.add(new PeerMessage.RequestDropped());
         all.add(new PeerMessage.WorkerRefused());
+        all.add(new PeerMessage.Health(0, false, false, random.nextBoolean(), true));
+        all.add(new PeerMessage.SnapshotDeclined(random.nextLong()));
+        all.add(new PeerMessage.DropRequest(random.nextLong()));
+        all.add(new PeerMessage.TablesQuery(random.nextLong()));
+        all.add(new PeerMessage.TablesReport(random.nextLong(), natural()));
+        all.add(new PeerMessage.DropPermit(random.nextLong(), natural()));
         all.add(new PeerMessage.LateForward(random.nextLong(), random.nextLong()));
         all.add(new PeerMessage.WantedWrites(random.nextLong(), random.nextLong(), List.of(0, 2)));
         all.add(new PeerMessage.Strained());

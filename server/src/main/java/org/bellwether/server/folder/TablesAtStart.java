@@ -1,5 +1,7 @@
 package org.bellwether.server.folder;
 
+import java.nio.file.Files;
+import org.bellwether.storage.DropMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.bellwether.api.Bytes;
@@ -70,6 +72,7 @@ record TablesAtStart(ServerConfig config, Recovered log, Membership membership, 
             return placeholder(TableDamage.unusable(damaged));
         } catch (MismatchedTablesException mismatch) {
             if (!hasPeers() || !mismatch.areBehind()) throw mismatch;
+            if (Files.exists(folder().resolve(DropMark.NAME))) return placeholder(DropMark.DAMAGE);
             return placeholder(new TableDamage(Severity.UNUSABLE,
                     "the storage engine has lost entries that the log has compacted"));
         }

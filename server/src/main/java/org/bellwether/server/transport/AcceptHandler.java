@@ -1,5 +1,6 @@
 package org.bellwether.server.transport;
 
+import org.bellwether.frontend.connections.FatalErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -108,6 +109,7 @@ final class AcceptHandler extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        FatalErrors.escalate(cause);
         finish();
         var root = LogSanitizer.unwrap(cause);
         if (root instanceof SSLException)

@@ -1,5 +1,6 @@
 package org.bellwether.server.transport;
 
+import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.raft.Lineage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -118,6 +119,7 @@ final class DialHandler extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        FatalErrors.escalate(cause);
         var root = LogSanitizer.unwrap(cause);
         // With TLS 1.3, the peer checks our certificate after this side has completed the handshake.
         if (!isDone && root instanceof SSLException)

@@ -1,5 +1,6 @@
 package org.bellwether.server.transport;
 
+import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.raft.Lineage;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -282,6 +283,7 @@ final class IncomingLinks {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            FatalErrors.escalate(cause);
             var root = LogSanitizer.unwrap(cause);
             if (!(root instanceof IOException))
                 owner.warn("Link from node " + peer + " is closed: " + LogSanitizer.describe(root));

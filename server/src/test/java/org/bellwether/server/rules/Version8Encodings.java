@@ -68,7 +68,8 @@ final class Version8Encodings {
         samples.add("withdrawal", new PeerMessage.Withdrawal(9, List.of(1, 2)));
         samples.add("execution times",
                 new PeerMessage.ExecutionTimes(9, List.of(new PeerMessage.ExecutionTime(1, 2, 3))));
-        samples.add("health with waiting clients", new PeerMessage.Health(1, false, false, true));
+        samples.add("health with waiting clients",
+                new PeerMessage.Health(1, false, false, true, false));
         samples.add("inspection",
                 new Command.Transaction(List.of(), List.of(new Read.Inspect(KEY))));
         samples.add("put into a vacant key", new Command.Put(KEY, KEY, Condition.VACANT));

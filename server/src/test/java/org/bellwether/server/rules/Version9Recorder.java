@@ -1,5 +1,6 @@
 package org.bellwether.server.rules;
 
+import java.util.EnumSet;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,8 @@ final class Version9Recorder {
     /// Returns the name and the bytes of each sample.
     static List<Recording.Entry> recordEncodings() throws BadFrameException {
         var samples = new EncodingSamples();
-        for (var state : NodeIntegrity.TableState.values()) {
+        for (var state : EnumSet.range(NodeIntegrity.TableState.INTACT,
+                NodeIntegrity.TableState.REPAIRING)) {
             samples.add("integrity " + state, new PeerMessage.Integrity(
                     new NodeIntegrity(state, new ScrubStatus(true, false, 1, 2, 3))));
         }

@@ -38,18 +38,25 @@ public final class DiskDamage {
     ///
     /// @return false if that is not possible now
     public boolean damageBlock(SimulatedNode victim) {
-        if (!victim.isReady() || !admit(victim)) return false;
+        if (!victim.isReady() || !mayDamage(victim)) return false;
+        damageBlockWithoutSource(victim);
+        return true;
+    }
+
+    /// The same, even if no other node could supply new tables.
+    public void damageBlockWithoutSource(SimulatedNode victim) {
+        damages[victim.index()]++;
         victim.decay().damageBlock(chance);
         world.counts().count(FaultCounts.Kind.BAD_BLOCKS);
         world.after(chance.between(0, World.SECOND), () -> readAllRows(victim));
-        return true;
     }
 
     /// Cuts the power of a node, and damages its saved tables.
     ///
     /// @return false if that is not possible now
     public boolean damageFile(SimulatedNode victim) {
-        if (!admit(victim)) return false;
+        if (!mayDamage(victim)) return false;
+        damages[victim.index()]++;
         victim.crash(true);
         victim.disks().losePower();
         if (!victim.decay().damageFile(chance)) return false;
@@ -66,16 +73,14 @@ public final class DiskDamage {
         }));
     }
 
-    private boolean admit(SimulatedNode victim) {
-        if (!victim.isMember() || damages[victim.index()] == DAMAGES_PER_NODE_MAX
-                || !hasSource(node -> node == victim || node.decay().isDamaged()))
-            return false;
-        damages[victim.index()]++;
-        return true;
+    private boolean mayDamage(SimulatedNode victim) {
+        return victim.isMember() && damages[victim.index()] < DAMAGES_PER_NODE_MAX
+                && hasSource(node -> node == victim || node.decay().isDamaged());
     }
 
     /// Whether some node has healthy tables, and a log that those of the damaged nodes continue.
-    private boolean hasSource(Predicate<SimulatedNode> isDamaged) {
+    private boolean hasSource(Predicate<SimulatedNode> hasDamage) {
+        var isDamaged = hasDamage.or(node -> node.decay().isDropped());
         var damaged = nodes.stream().filter(node -> node.isMember() && isDamaged.test(node))
                 .map(SimulatedNode::index).toList();
         return nodes.stream().anyMatch(node -> node.isMember() && !isDamaged.test(node)

@@ -285,8 +285,7 @@ public final class FaultInjector {
     /// a node that counts as alive could become a voter, or be needed for the removal of another
     /// one.
     private void wipe(SimulatedNode victim, boolean damagesLog) {
-        if (!victim.isMember() || !heldDown.isEmpty() || !invariants.canLose(victim.index()))
-            return;
+        if (!heldDown.isEmpty() || !canLose(victim)) return;
         heldDown.add(victim);
         victim.crash(chance.percent(50));
         if (damagesLog) {
@@ -296,7 +295,7 @@ public final class FaultInjector {
         world.after(chance.between(DOWN_BEFORE_WIPE_MIN, 3 * DOWN_BEFORE_WIPE_MIN), () -> {
             if (!heldDown.remove(victim) || victim.isUp()) return;
             var was = victim.id();
-            if (was == null || !victim.isMember() || !invariants.canLose(victim.index())) {
+            if (was == null || !canLose(victim)) {
                 victim.undoLogDamage();
                 victim.start();
                 return;
@@ -309,13 +308,22 @@ public final class FaultInjector {
         });
     }
 
+    private boolean canLose(SimulatedNode victim) {
+        return victim.isMember() && invariants.canLose(victim.index()) && !hasDroppedTables();
+    }
+
+    /// A drop counts on the disks of a majority, like a node that has lost its own.
+    private boolean hasDroppedTables() {
+        return nodes.stream().anyMatch(node -> node.isMember() && node.decay().isDropped());
+    }
+
     /// Restores an old copy of a data folder, or of a whole machine, as soon as Raft tolerates it;
     /// otherwise never.
     private void restoreSoon(SimulatedNode victim, SimulatedNode.Copy copy, int triesLeft) {
         world.after(chance.between(50 * World.MILLI, 600 * World.MILLI), () -> {
             if (over || triesLeft == 0 || !copy.node().equals(victim.id())) return;
             if (!victim.isReady() || !victim.isMember() || heldDown.contains(victim)
-                    || victim.decay().isDamaged()
+                    || victim.decay().isDamaged() || hasDroppedTables()
                     || !invariants.canRestore(victim.index(), copy.known())) {
                 restoreSoon(victim, copy, triesLeft - 1);
                 return;
@@ -454,8 +462,10 @@ public final class FaultInjector {
         });
     }
 
+    /// A node that is killed meanwhile may need a snapshot, for which it has no space.
     private void fill(SimulatedNode victim) {
         world.counts().count(FaultCounts.Kind.FULL_DISKS);
+        if (chance.percent(25)) victim.crash(false);
         victim.disks().fill(chance.percent(50), chance.percent(40));
         world.after(chance.between(100 * World.MILLI, 3 * World.SECOND),
                 () -> victim.disks().makeRoom());

@@ -1,5 +1,6 @@
 package org.bellwether.simulation.cluster;
 
+import org.bellwether.storage.DropMark;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -240,7 +241,9 @@ public final class SimulatedNode {
     /// Returns null if the machine is not a member, or has damaged files.
     public @Nullable Copy copyDisks() {
         var id = id();
-        if (id == null || !isMember() || intactLog != null || decay.isDamaged()) return null;
+        if (id == null || !isMember() || intactLog != null || decay.isDamaged()
+                || decay.isDropped())
+            return null;
         return new Copy(id, disks.log().copy(), disks.tables().copy(),
                 environment.invariants().copyOf(index));
     }
@@ -351,7 +354,11 @@ public final class SimulatedNode {
     private MemoryStorage loadTables() {
         var damage = decay.note();
         try {
-            if (damage == null || damage.allowsServing()) return new MemoryStorage(disks.tables());
+            if (damage == null || damage.allowsServing()) {
+                var tables = new MemoryStorage(disks.tables());
+                if (tables.appliedIndex() > 0 || !decay.isDropped()) return tables;
+                damage = DropMark.DAMAGE;
+            }
         } catch (StorageDamagedException unreadable) {
             if (!decay.isDamaged()) throw unreadable;
             damage = TableDamage.unusable(unreadable);

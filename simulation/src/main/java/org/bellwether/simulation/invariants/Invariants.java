@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// This class keeps the one true history: the committed log, as the first node to commit each
 /// position had it. All nodes are compared with it.
 public final class Invariants {
+    /// Damage that is younger may have followed the permit for a drop.
+    private static final long PERMIT_AGE_MAX = 3 * World.SECOND;
+
     private final World world;
     private final Violations violations;
     private final NodeId[] ids;
@@ -264,6 +267,7 @@ public final class Invariants {
 
     /// Called with the tables on disk, before the node opens its log.
     public void tablesFound(int node, Storage found) {
+        if (!nodes[node].knowsDamage) nodes[node].damagedNanos = world.now();
         tables.found(name(node), nodes[node], found);
     }
 
@@ -287,7 +291,19 @@ public final class Invariants {
 
     /// The node reports that its tables are damaged, so it may replace them by older ones.
     public void findsDamage(int node) {
+        if (!nodes[node].knowsDamage) nodes[node].damagedNanos = world.now();
         nodes[node].knowsDamage = true;
+    }
+
+    /// The node has replaced its tables by a placeholder, to make room for a snapshot.
+    void dropped(int node) {
+        var watched = nodes[node];
+        require(Arrays.stream(nodes).anyMatch(other -> other != watched && other.membership != null
+                && (!other.knowsDamage || world.now() - other.damagedNanos < PERMIT_AGE_MAX)),
+                () -> name(node) + " drops its tables, but no other node has intact ones");
+        findsDamage(node);
+        watched.corrupted = false;
+        watched.applied = 0;
     }
 
     /// Whether this node stays a member, has correct tables, and can catch up from the logs of

@@ -70,6 +70,11 @@ public record ObservedLog(int node, LogStore log, Invariants invariants,
     }
 
     @Override
+    public long compactableBytes() {
+        return log.compactableBytes();
+    }
+
+    @Override
     public LogSpace prepare() throws IOException {
         return log.prepare();
     }

@@ -45,6 +45,11 @@ public final class ObservedStorage extends ForwardingStorage {
     @Override
     public void install(Restore restore) {
         super.install(restore);
+        if (real.appliedIndex() == 0) {
+            world.counts().count(FaultCounts.Kind.DROPPED_TABLES);
+            invariants.dropped(node);
+            return;
+        }
         world.counts().count(FaultCounts.Kind.SNAPSHOTS_INSTALLED);
         invariants.installed(node, real);
     }

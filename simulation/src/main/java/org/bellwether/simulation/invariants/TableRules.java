@@ -67,7 +67,7 @@ public final class TableRules {
                 () -> name + " finds a row that no command has written");
         watched.corrupted = wrong;
         watched.suspected = false;
-        watched.knowsDamage = false;
+        watched.knowsDamage = found.damageAtStart() != null;
         checkMajority();
         check(name, found, "found");
     }

@@ -24,6 +24,8 @@ public final class WatchedNode {
     boolean suspected;
     /// Whether the process knows that its tables are damaged.
     boolean knowsDamage;
+    /// Since when the process has known that, or has had no tables.
+    long damagedNanos;
     /// The term of each entry in its log as written, from index 1.
     Terms written = new Terms();
     /// The entries that are known to survive a power failure.

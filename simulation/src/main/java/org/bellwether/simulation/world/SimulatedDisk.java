@@ -116,7 +116,7 @@ public final class SimulatedDisk implements Disk {
 
     /// @param unannounced   whether the disk still reports free space, as with a quota
     /// @param copiesOnWrite whether even a write into an existing file needs space, and a sync may lack it
-    void fill(boolean unannounced, boolean copiesOnWrite) {
+    public void fill(boolean unannounced, boolean copiesOnWrite) {
         full = true;
         fullUnannounced = unannounced;
         this.copiesOnWrite = copiesOnWrite;

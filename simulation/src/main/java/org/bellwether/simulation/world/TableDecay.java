@@ -31,6 +31,7 @@ public final class TableDecay {
     private @Nullable TableDamage note;
     /// Whether the running process reads the tables with the bad block.
     private boolean isInUse;
+    private boolean isDropped;
 
     public TableDecay(SimulatedDisk disk) {
         this.disk = disk;
@@ -39,6 +40,11 @@ public final class TableDecay {
     public boolean isDamaged() {
         return badBlock != null
                 || damagedFile != null && Arrays.equals(damagedFile, disk.copy().get(FILE));
+    }
+
+    /// Whether the node has given its tables up for lack of space, and has saved no new ones.
+    public boolean isDropped() {
+        return isDropped;
     }
 
     /// Returns what a process has noted for the next start, or null.
@@ -89,6 +95,7 @@ public final class TableDecay {
     /// Returns the tables as a new process sees them.
     public Storage around(Storage real) {
         isInUse = real.damageAtStart() == null;
+        isDropped &= real.appliedIndex() == 0;
         return new DecayingStorage(real);
     }
 
@@ -132,6 +139,15 @@ public final class TableDecay {
         public void install(Restore restore) {
             real.install(restore);
             isInUse = false;
+            isDropped |= real.appliedIndex() == 0;
+        }
+
+        @Override
+        public boolean deleteFiles() {
+            isDropped = true;
+            boolean areGone = real.deleteFiles();
+            forgetBlock();
+            return areGone;
         }
 
         @Override
@@ -139,6 +155,7 @@ public final class TableDecay {
             if (now instanceof DecayedView decayed) return real.flush(decayed.real);
             long durable = real.flush(now);
             if (!isInUse && durable > 0) forgetBlock();
+            isDropped &= durable == 0 || real.appliedIndex() == 0;
             return durable;
         }
     }

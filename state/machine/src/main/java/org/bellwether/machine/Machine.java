@@ -411,6 +411,8 @@ public final class Machine implements ChangeFeed {
         removals = new RecentRemovals(revision());
         totals.tablesReplaced();
         writtenRows.forEach(WrittenRows::forget);
+        // A placeholder says nothing about the cluster.
+        if (storage.appliedIndex() == 0) return;
         if (!settingsListeners.isEmpty()) reportSettings(catalog().settings());
         reporter.tablesReplaced(revision());
     }

@@ -10,7 +10,9 @@ public record NodeIntegrity(TableState tables, ScrubStatus scrub) {
         /// They have a bad block or wrong rows, or differ from the majority's.
         CORRUPT,
         /// The node fetches a snapshot to replace them, or catches up after that.
-        REPAIRING
+        REPAIRING,
+        /// They were outdated, and the node has deleted them to make room for a snapshot.
+        DROPPED
     }
 
     public boolean hasDamagedTables() {
@@ -19,7 +21,7 @@ public record NodeIntegrity(TableState tables, ScrubStatus scrub) {
 
     /// Whether any corruption is not repaired yet.
     public boolean isCorrupt() {
-        return hasDamagedTables() || scrub.hasCorruptFile();
+        return hasDamagedTables() && tables != TableState.DROPPED || scrub.hasCorruptFile();
     }
 
     /// Returns what an operator should know, one sentence each.
@@ -29,6 +31,8 @@ public record NodeIntegrity(TableState tables, ScrubStatus scrub) {
             warnings.add("its data is corrupt, and it waits for a copy from a healthy node");
         if (tables == TableState.REPAIRING)
             warnings.add("its data is corrupt, and is being replaced");
+        if (tables == TableState.DROPPED)
+            warnings.add("it has deleted its outdated data for lack of space, and gets a new copy");
         if (scrub.hasCorruptFile())
             warnings.add(
                     "one of its files is corrupt, so it may not restart; its log names the file");

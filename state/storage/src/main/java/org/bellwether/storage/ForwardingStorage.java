@@ -177,13 +177,33 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public void avoidBadBlocks() {
+        real.avoidBadBlocks();
+    }
+
+    @Override
     public void noteDamage(TableDamage damage) {
         real.noteDamage(damage);
     }
 
     @Override
-    public boolean hasRoomForCopy() {
-        return real.hasRoomForCopy();
+    public boolean isDiskFull() {
+        return real.isDiskFull();
+    }
+
+    @Override
+    public TableSpace space() {
+        return real.space();
+    }
+
+    @Override
+    public Restore placeholder() {
+        return real.placeholder();
+    }
+
+    @Override
+    public boolean deleteFiles() {
+        return real.deleteFiles();
     }
 
     @Override

@@ -33,6 +33,7 @@ public final class MemoryStorage implements Storage {
     private CommitMetadata metadata = CommitMetadata.NONE;
     private Bytes origin = Bytes.EMPTY;
     private volatile long durable;
+    private volatile boolean isPlaceholder;
     /// Replaced tables that open views still use.
     private final List<Replaced> replaced = new ArrayList<>();
     /// Read by the thread that restores.
@@ -61,6 +62,8 @@ public final class MemoryStorage implements Storage {
         this.share = share;
         this.chunksMax = chunksMax;
         this.rows = new MemoryRows(chunksMax);
+        this.isPlaceholder = damage != null;
+        if (file != null) file.measure();
         if (file != null && damage == null) load(file);
     }
 
@@ -332,7 +335,7 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public long flush(View now) {
-        if (file == null || damageAtStart != null && now.appliedIndex() == 0) return 0;
+        if (file == null || isPlaceholder && now.appliedIndex() == 0) return 0;
         var own = now instanceof OverlayView overlay ? overlay.below() : now;
         if (!(own instanceof MemoryView view)) {
             throw new IllegalStateException("this view belongs to another storage");
@@ -346,6 +349,28 @@ public final class MemoryStorage implements Storage {
     @Override
     public Restore restore() {
         return new MemoryRestore(this);
+    }
+
+    @Override
+    public TableSpace space() {
+        return file == null
+                ? new TableSpace(bytes(), 0, Long.MAX_VALUE)
+                : new TableSpace(bytes(), file.bytes(), file.freeBytes());
+    }
+
+    @Override
+    public Restore placeholder() {
+        var empty = restore();
+        empty.finish(CommitMetadata.NONE, Bytes.EMPTY);
+        return empty;
+    }
+
+    @Override
+    public boolean deleteFiles() {
+        if (!isPlaceholder) throw new IllegalStateException("this is no placeholder");
+        durable = 0;
+        if (file != null) file.delete();
+        return true;
     }
 
     /// Called regularly by a restore.
@@ -383,6 +408,7 @@ public final class MemoryStorage implements Storage {
         expiries = restored.expiries();
         metadata = restored.metadata();
         origin = restored.origin();
+        isPlaceholder = metadata.appliedIndex() == 0;
         log.installed(metadata);
         durable = Math.min(durable, metadata.appliedIndex());
         heldBytes = bytesHeld();

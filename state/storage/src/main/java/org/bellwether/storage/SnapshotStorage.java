@@ -50,10 +50,25 @@ public interface SnapshotStorage extends AppliedState {
         return false;
     }
 
-    /// Whether a [#restore] of as many rows as the tables have would probably fit. Called on the event loop.
-    default boolean hasRoomForCopy() {
-        return true;
+    /// Whether the disk lets the tables take only deletes. Called on the event loop.
+    default boolean isDiskFull() {
+        return false;
     }
+
+    /// Called on the event loop.
+    TableSpace space();
+
+    /// Returns a finished, empty state whose [installation][#install] makes the tables a placeholder. That is never
+    /// made durable. Called on a background thread.
+    ///
+    /// @throws StorageFullException if the disk is full
+    Restore placeholder();
+
+    /// Deletes the files of the tables for which this placeholder stands. Called on the thread that flushes.
+    ///
+    /// @return false while a view keeps some of them
+    /// @throws IllegalStateException if this is no placeholder
+    boolean deleteFiles();
 
     /// Starts a new state next to the current one, which stays unchanged. Called on a background thread.
     ///

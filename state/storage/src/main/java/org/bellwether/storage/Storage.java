@@ -31,6 +31,10 @@ public interface Storage extends RowStorage, SnapshotStorage, AutoCloseable {
         return false;
     }
 
+    /// Ends the storage's own work on the current state, which a bad block would fail for good.
+    /// Called on the event loop.
+    default void avoidBadBlocks() {}
+
     /// Notes durably that the current state is damaged, so that the next start verifies it. The note
     /// goes with that state. A storage that verifies all rows at each start needs none. This method
     /// blocks, and can be called on any thread.

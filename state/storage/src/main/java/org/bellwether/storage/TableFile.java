@@ -14,6 +14,7 @@ final class TableFile {
     static final String NAME = "tables";
 
     private final Disk disk;
+    private volatile long bytes;
 
     TableFile(Disk disk) {
         this.disk = disk;
@@ -23,10 +24,50 @@ final class TableFile {
     void write(View view, Bytes origin) {
         try {
             disk.replace(NAME, file -> write(file, view, origin));
+            DropMark.delete(disk);
+            measure();
         } catch (Disk.DiskFullException full) {
             throw new StorageFullException("no space to save the data to disk", full);
         } catch (IOException failed) {
             throw new StorageException("cannot save the data to disk: " + failed.getMessage(),
+                    failed);
+        }
+    }
+
+    /// Reads the size of the saved file, for [#bytes].
+    void measure() {
+        try {
+            if (!disk.names().contains(NAME)) return;
+            try (var file = disk.open(NAME)) {
+                bytes = file.size();
+            }
+        } catch (IOException unreadable) {
+            // The size only decides whether deleting the file is worthwhile.
+        }
+    }
+
+    /// On any thread.
+    long bytes() {
+        return bytes;
+    }
+
+    /// On any thread. A disk that cannot tell shows its lack of space in a write.
+    long freeBytes() {
+        try {
+            return disk.usableBytes();
+        } catch (IOException unknown) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    void delete() {
+        try {
+            if (disk.names().contains(NAME)) disk.delete(NAME);
+            bytes = 0;
+            disk.syncNames();
+            DropMark.write(disk);
+        } catch (IOException failed) {
+            throw new StorageException("cannot delete the stored data: " + failed.getMessage(),
                     failed);
         }
     }

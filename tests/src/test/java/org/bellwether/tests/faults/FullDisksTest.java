@@ -1,5 +1,6 @@
 package org.bellwether.tests.faults;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three nodes, each on its own small file system. The disk of a follower is filled to the last byte, then that of the
-/// leader, then all. No acknowledged write is lost. Skipped if mounting is not allowed.
+/// Three nodes, each on its own small file system. The disk of a follower is filled to the last byte, then those of a
+/// majority, then all. No acknowledged write is lost. Skipped if mounting is not allowed.
 @Tag("long")
 class FullDisksTest {
     private static final int VALUE_BYTES = 200_000;
@@ -140,21 +141,17 @@ class FullDisksTest {
     }
 
     @Test
-    void transferFromAFullLeaderLetsWritesResume() throws IOException {
+    void fullLeaderHandsOver() throws IOException {
         int leader = leader();
         disk.fill(nodes.get(leader));
-        awaitRefusal(leader);
-
-        assertEquals(200, send(leader, "POST", "/v1/cluster/transfer", "").statusCode());
-
         int other = (leader + 1) % nodes.size();
-        awaitWrite(other);
         for (int i = 0; i < MORE_THAN_PREPARED; i++)
             assertTrue(put(other, "over" + i % KEYS_WRITTEN_OVER) < 300);
+        assertNotEquals(leader, leader());
     }
 
     @Test
-    void fullFollowerStopsNoWrites_fullLeaderRefusesThem_thenAllNodes() throws IOException {
+    void fullFollowerStopsNoWrites_fullMajorityRefusesThem_thenAllNodes() throws IOException {
         int leader = leader();
         int follower = (leader + 1) % nodes.size();
         assertEquals(201, put(leader, "first"));
@@ -171,20 +168,17 @@ class FullDisksTest {
         // The follower asks the leader for the commit index, and waits until it has applied it.
         expectRead(follower, "over0", "linearizable");
 
-        leader = leader();
         disk.fill(nodes.get(leader));
+        disk.fill(nodes.get(follower));
         awaitRefusal(leader);
-        awaitRefusal((leader + 1) % nodes.size());
-        expectRead(leader, "over1", "linearizable");
+        awaitRefusal(follower);
+        expectRead(leader(), "over1", "linearizable");
         disk.makeRoom(nodes.get(leader));
+        disk.makeRoom(nodes.get(follower));
         awaitWrite(leader);
 
-        leader = leader();
-        disk.fill(nodes.get(leader));
-        awaitRefusal(leader);
-        for (var node : nodes) {
-            if (node != nodes.get(leader)) disk.fill(node);
-        }
+        for (var node : nodes)
+            disk.fill(node);
         for (int node = 0; node < nodes.size(); node++) {
             awaitRefusal(node);
             expectRead(node, "first", "local");

@@ -301,9 +301,6 @@ class DamagedFilesTest {
 
     private void finish(QueueLoad load, StoredValues values) {
         load.expectNoLostJob();
-        try (var redis = cluster.connect(cluster.leader())) {
-            values.expectIn(redis);
-        }
-        cluster.verifyAndCheck();
+        cluster.expectIntact(values);
     }
 }

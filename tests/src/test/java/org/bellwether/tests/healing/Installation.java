@@ -119,7 +119,7 @@ final class Installation implements AutoCloseable {
 
     NodeService leader() {
         var found = new ArrayList<NodeService>();
-        await("a leader", () -> found.addAll(nodes.stream()
+        awaitDespiteExits("a leader", () -> found.addAll(nodes.stream()
                 .filter(node -> "leader".equals(rowOf(node).get("role"))).toList()));
         return found.getFirst();
     }
@@ -139,6 +139,11 @@ final class Installation implements AutoCloseable {
         return NodeJson.number(integrityOf(node), "scrubbed_at");
     }
 
+    /// Returns what the leader says.
+    boolean canStore(NodeService node) {
+        return Boolean.TRUE.equals(rowOf(node, leader()).get("can_store"));
+    }
+
     boolean reportsCorruptFile(NodeService node) {
         return Boolean.TRUE.equals(integrityOf(node).get("corrupt_file"));
     }
@@ -149,7 +154,11 @@ final class Installation implements AutoCloseable {
 
     /// Returns what the node says about itself; nothing if it does not answer.
     private Map<?, ?> rowOf(NodeService node) {
-        for (var row : members(node)) {
+        return rowOf(node, node);
+    }
+
+    private Map<?, ?> rowOf(NodeService node, NodeService asked) {
+        for (var row : members(asked)) {
             if (node.name.equals(row.get("name"))) return row;
         }
         return Map.of();
@@ -173,8 +182,11 @@ final class Installation implements AutoCloseable {
         }
     }
 
-    /// Runs `bell verify`, stops the nodes, and runs `bell check` on each.
-    void verifyAndCheck() {
+    /// Reads the values, runs `bell verify`, stops the nodes, and runs `bell check` on each.
+    void expectIntact(StoredValues values) {
+        try (var redis = connect(leader())) {
+            values.expectIn(redis);
+        }
         Typed.run(Exit.OK, "verify", "--node", nodes.getFirst().http.toString(), "--ca",
                 dir.resolve("ca.pem").toString(), "--user", "admin", "--password-file",
                 dir.resolve("password").toString(), "--timeout", "60s");

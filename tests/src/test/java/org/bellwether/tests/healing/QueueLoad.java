@@ -118,7 +118,11 @@ final class QueueLoad implements AutoCloseable {
             cluster.awaitDespiteExits("replies of " + client.node,
                     () -> client.replies.get() >= goal);
         }
-        int goal = done.size() + SOME;
+        awaitJobs(SOME);
+    }
+
+    void awaitJobs(int count) {
+        int goal = done.size() + count;
         cluster.awaitDespiteExits("further jobs", () -> done.size() >= goal);
     }
 

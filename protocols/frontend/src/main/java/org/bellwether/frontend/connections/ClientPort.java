@@ -230,6 +230,7 @@ public final class ClientPort<C extends ClientConnection> {
             log.error("closing the connection from {} after an error", channel.remoteAddress(),
                     cause);
             bugListener.accept(cause);
+            FatalErrors.escalate(cause);
         }
     }
 

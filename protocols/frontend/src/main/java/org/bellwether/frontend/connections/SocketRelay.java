@@ -76,6 +76,7 @@ final class SocketRelay extends ChannelInboundHandlerAdapter {
             } catch (Throwable broken) {
                 log.error("closing the connection from {} after an error",
                         ctx.channel().remoteAddress(), broken);
+                FatalErrors.escalate(broken);
                 var _ = ctx.close();
             }
         });

@@ -1,5 +1,8 @@
 package org.bellwether.frontend.loop;
 
+import org.bellwether.frontend.connections.FatalErrors;
+import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
@@ -79,23 +82,46 @@ public final class EventLoops implements AutoCloseable {
     }
 
     private final Kind kind;
+    private final FatalErrors errors;
     private final MultiThreadIoEventLoopGroup group;
     private final List<TurnTimer> timers = new CopyOnWriteArrayList<>();
     private final List<EventLoops> socketLoops = new CopyOnWriteArrayList<>();
 
-    private EventLoops(Kind kind, String name, int threads) {
+    private EventLoops(Kind kind, String name, int threads, FatalErrors errors) {
         this.kind = kind;
+        this.errors = errors;
         // The threads are not daemons: the process lives until the node is closed, even if the main
         // thread has ended.
         group = new MultiThreadIoEventLoopGroup(threads, threadFactory(name),
-                measured(kind.ioHandlers()));
+                measured(kind.ioHandlers())) {
+            @Override
+            protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers,
+                    Object... unused) {
+                return new GuardedEventLoop(this, executor, handlers);
+            }
+        };
+        group.forEach(loop -> loop.terminationFuture().addListener(end -> {
+            if (!end.isSuccess()) errors.report(end.cause());
+        }));
     }
 
-    private static ThreadFactory threadFactory(String poolName) {
+    /// Sets the listener for the [FatalErrors] of these loops, and of all threads that they start.
+    ///
+    /// @param halt called on any thread
+    public void onError(Consumer<Throwable> halt) {
+        errors.onError(halt);
+    }
+
+    /// See [FatalErrors#adoptAllThreads].
+    public void adoptAllThreads() {
+        errors.adoptAllThreads();
+    }
+
+    private ThreadFactory threadFactory(String poolName) {
         return new DefaultThreadFactory(poolName, false) {
             @Override
             protected Thread newThread(Runnable task, String name) {
-                return new FastThreadLocalThread(null, task, name, Limits.PROGRAM_STACK_BYTES);
+                return new FastThreadLocalThread(errors, task, name, Limits.PROGRAM_STACK_BYTES);
             }
         };
     }
@@ -124,7 +150,7 @@ public final class EventLoops implements AutoCloseable {
                     "no " + label(kind) + " event loops here: " + whyNot.getMessage(), whyNot);
         }
         log.debug("Event loops for {}: {} × {}", name, threads, label(kind));
-        return new EventLoops(kind, name, threads);
+        return new EventLoops(kind, name, threads, new FatalErrors(name));
     }
 
     /// Returns the longest turn of the last 30 to 60 seconds: for how long a loop was busy without a look at its sockets.
@@ -151,7 +177,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     private EventLoopGroup openFurther(String name, int threads) {
-        var more = new EventLoops(kind, name, threads);
+        var more = new EventLoops(kind, name, threads, errors);
         socketLoops.add(more);
         return more.group;
     }

@@ -1,5 +1,6 @@
 package org.bellwether.resp.connection;
 
+import org.bellwether.frontend.connections.FatalErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
@@ -354,6 +355,7 @@ final class RespConnection implements SessionConnection {
     public void fail(Throwable cause) {
         // After a bug, a request may never be answered.
         if (!ClientPort.isOfSocket(cause)) abandoned.withdraw();
+        FatalErrors.escalate(cause);
         if (life.isClosed()) return;
         server.clientPort().logFailure(channel(), cause);
         close();

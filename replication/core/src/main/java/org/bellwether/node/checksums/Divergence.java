@@ -1,5 +1,6 @@
 package org.bellwether.node.checksums;
 
+import org.bellwether.node.background.TableReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// majority. A leader that differs first hands leadership over.
 ///
 /// A restart forgets all this. The next marker finds the difference again.
-public final class Divergence {
+public final class Divergence implements TableReader {
     private final NodeId self;
     private final Loop loop;
     private final Machine machine;
@@ -211,8 +212,8 @@ public final class Divergence {
         return null;
     }
 
-    /// A snapshot has replaced the tables.
-    public void installed() {
+    @Override
+    public void tablesReplaced() {
         ownChecksums.clear();
         agreed = null;
     }

@@ -1,5 +1,7 @@
 package org.bellwether.node.checksums;
 
+import org.bellwether.node.background.TableReader;
+import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Views of the tables at entries that were chosen in advance. Each node opens its view at the same
 /// entry, so the tables can be compared while writes continue.
-public final class TableComparisons {
+public final class TableComparisons implements TableReader {
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
     /// Ends a range that has no given end. A longer one would occupy the background thread, and the
@@ -68,6 +70,11 @@ public final class TableComparisons {
         return compared;
     }
 
+    @Override
+    public void tablesReplaced() {
+        applied();
+    }
+
     public void applied() {
         if (waiting.isEmpty()) return;
         long applied = storage.appliedIndex();
@@ -93,7 +100,8 @@ public final class TableComparisons {
         }
     }
 
-    public void close() {
+    @Override
+    public void close(Outcome outcome) {
         for (var each : List.copyOf(waiting))
             each.refused.accept("the node is closing");
         waiting.clear();

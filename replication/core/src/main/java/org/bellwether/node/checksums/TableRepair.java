@@ -1,5 +1,14 @@
 package org.bellwether.node.checksums;
 
+import org.bellwether.storage.DropMark;
+import static org.bellwether.node.checksums.RepairState.SAVING;
+import static org.bellwether.node.checksums.RepairState.REAPPLYING;
+import static org.bellwether.node.checksums.RepairState.REFILLING;
+import static org.bellwether.node.checksums.RepairState.MISSING;
+import static org.bellwether.node.checksums.RepairState.WRONG;
+import static org.bellwether.node.checksums.RepairState.BAD_BLOCK;
+import static org.bellwether.node.checksums.RepairState.SOUND;
+import org.bellwether.checks.NodeIntegrity.TableState;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.api.ClusterEvent.Kind;
@@ -28,18 +37,12 @@ import org.slf4j.LoggerFactory;
 /// the majority's ([Divergence]).
 ///
 /// The log and the ballot are not in doubt, so the node keeps its identity, votes and stores
-/// entries throughout. That is why a majority can be repaired at once. The rest depends on
-/// the fault:
-///
-/// | the tables | reads | writes of its clients | entries |
-/// |---|---|---|---|
-/// | have a bad block | answered, unless they meet it | forwarded | applied |
-/// | have wrong rows, or diverge | refused | forwarded | applied |
-/// | are a [placeholder][Storage#damageAtStart] | refused | refused | left in the log |
+/// entries throughout. That is why a majority can be repaired at once. The rest depends on the
+/// [RepairState].
 ///
 /// The snapshot may be older than the tables, but must reach the log's base. The node then applies
 /// the later entries from its own log. The old tables stay on the disk until the new ones are
-/// durable, so a node without a healthy peer loses nothing.
+/// durable, unless they are [dropped][#dropped], so a node without a healthy peer loses nothing.
 public final class TableRepair {
     private static final Logger log = LoggerFactory.getLogger(TableRepair.class);
 
@@ -47,8 +50,6 @@ public final class TableRepair {
     /// over for this long.
     private static final int HANDOVER_HEARTBEATS = 50;
     private static final int RETRY_HEARTBEATS = 5;
-    /// Ten minutes at the default heartbeat.
-    private static final int RETRIES_WITHOUT_ROOM = 1_200;
     private static final int CHECK_HEARTBEATS = 100;
     /// A dying disk must not keep the other nodes sending snapshots. After so many repairs, each
     /// waits twice as long as the one before, until a day has passed without damage.
@@ -70,17 +71,15 @@ public final class TableRepair {
     private final SnapshotFetch fetch;
     private final Owner owner;
 
+    private RepairState state = SOUND;
+    /// The three reasons for a repair last until it ends.
     private @Nullable TableDamage damage;
     /// How the tables differ from the majority's.
     private @Nullable String difference;
-    /// Whether the tables are a placeholder, or have replaced one and are still behind.
-    private boolean lacksTables;
-    /// Whether a snapshot has replaced the damaged tables, but is not durable or up to date yet.
-    private boolean isReplaced;
-    /// Whether the tables are older than what Raft has delivered, and catch up from the log.
-    private boolean isReapplying;
+    private boolean wasDropped;
+    /// The installed snapshots after which the log is still being applied.
+    private int replays;
     private boolean isArchiving;
-    private int retriesWithoutRoom;
     private int heartbeatsUntilCheck = CHECK_HEARTBEATS;
     private int heartbeatsUntilFetch;
     private int heartbeatsAsLeader;
@@ -96,14 +95,14 @@ public final class TableRepair {
         void tablesReverted();
     }
 
-    public TableRepair(NodeId self, Loop loop, LocalState state, RepairParts parts,
+    public TableRepair(NodeId self, Loop loop, LocalState local, RepairParts parts,
             BackgroundThread background, NodeContext context, EventLog events, SnapshotFetch fetch,
             Owner owner) {
         this.self = self;
 
         this.loop = loop;
-        this.storage = state.storage();
-        this.unreadable = state.machine().unreadable();
+        this.storage = local.storage();
+        this.unreadable = local.machine().unreadable();
         this.archive = parts.archive();
         this.applier = parts.applier();
         this.background = background;
@@ -111,8 +110,16 @@ public final class TableRepair {
         this.events = events;
         this.fetch = fetch;
         this.owner = owner;
-        this.damage = storage.damageAtStart();
-        this.lacksTables = damage != null && !damage.allowsServing();
+        var atStart = storage.damageAtStart();
+        this.wasDropped = DropMark.DAMAGE.equals(atStart);
+        this.damage = wasDropped ? null : atStart;
+        if (atStart != null) state = atStart.allowsServing() ? BAD_BLOCK : MISSING;
+    }
+
+    private void moveTo(RepairState next) {
+        if (!state.mayBecome(next))
+            context.checks().fail("the repair moves from " + state + " to " + next);
+        state = next;
     }
 
     /// Called once Raft runs.
@@ -129,10 +136,12 @@ public final class TableRepair {
 
     /// Returns why the node may not answer from its tables, or null if it may.
     public @Nullable String whyUntrusted() {
-        if (isReapplying) return "this node's data is being brought up to date from its log";
+        if (state.serves()) return null;
+        if (state.appliesFromLog())
+            return "this node's data is being brought up to date from its log";
         if (difference != null) return difference;
-        return damage == null || damage.allowsServing() || isReplaced
-                ? null
+        return damage == null
+                ? "this node has deleted its outdated data for lack of space, and waits for a copy"
                 : "this node's data is corrupt, and it waits for a copy from a healthy node";
     }
 
@@ -141,43 +150,65 @@ public final class TableRepair {
         return damage;
     }
 
-    /// Whether a snapshot is arriving, or the tables catch up after one.
-    public boolean isUnderWay() {
-        return fetch.isReceiving() || isReplaced || isReapplying;
+    /// Returns what other nodes should know.
+    public TableState tables() {
+        if (state == SOUND) return TableState.INTACT;
+        if (wasDropped && damage == null && difference == null) return TableState.DROPPED;
+        return state.isReplaced() || fetch.isReceiving()
+                ? TableState.REPAIRING
+                : TableState.CORRUPT;
     }
 
     /// Whether another node should lead.
     public boolean needsSuccessor() {
-        return difference != null || damage != null && !isReplaced || isReapplying;
+        return state != SOUND && state != SAVING;
     }
 
     /// Whether the tables say nothing about the cluster, not even its version and settings.
     public boolean lacksTables() {
-        return lacksTables;
+        return state.lacksTables();
     }
 
     /// Whether the tables are right, but behind what this node has already answered from.
     public boolean isReapplying() {
-        return isReapplying;
+        return state.appliesFromLog();
     }
 
     /// Whether delivered entries must be ignored for the moment: they are applied from the log later.
     public boolean skipsEntries() {
-        return isReapplying || lacksTables;
+        return state == MISSING || state.appliesFromLog();
     }
 
     /// Whether older tables may be installed soon, so that the log must keep its entries.
     public boolean holdsLog() {
-        return whyUntrusted() != null || damage != null && fetch.isUnderWay();
+        return state == WRONG || state == MISSING || state == BAD_BLOCK && fetch.isUnderWay();
+    }
+
+    /// Whether no step of a repair uses the tables.
+    public boolean allowsDrop() {
+        return !state.isReplaced() && !isArchiving;
+    }
+
+    public boolean wasDropped() {
+        return wasDropped;
+    }
+
+    /// A placeholder has replaced the tables, to make room for a snapshot.
+    public void dropped() {
+        wasDropped = true;
+        moveTo(MISSING);
+        owner.tablesSuspected();
     }
 
     /// Begins the repair of damage, unless one is under way.
     public void damaged(TableDamage found) {
         // A read of the replaced tables may fail only now.
-        if (isReplaced || lacksTables || !found.isWorseThan(damage)) return;
-        boolean wasTrusted = whyUntrusted() == null;
+        if (state == MISSING || state.isReplaced() || !found.isWorseThan(damage)) return;
+        boolean wasTrusted = state.serves();
         damage = found;
+        moveTo(stateOfFaults());
         addEvent(found);
+        storage.avoidBadBlocks();
         background.run(() -> {
             storage.noteDamage(found);
             return found;
@@ -185,12 +216,18 @@ public final class TableRepair {
         if (!found.allowsServing() && wasTrusted) suspect();
     }
 
+    private RepairState stateOfFaults() {
+        if (difference != null) return WRONG;
+        if (damage == null) return SOUND;
+        return damage.allowsServing() ? BAD_BLOCK : WRONG;
+    }
+
     /// The node halts. If damage is the cause, its next start must not run into it again.
     public void halting(Throwable why) {
         for (var cause = why; cause != null; cause = cause.getCause()) {
             if (!(cause instanceof StorageDamagedException failure)) continue;
             try {
-                storage.noteDamage(TableDamage.unusable(failure));
+                storage.noteDamage(failure.afterRestart());
             } catch (StorageException failed) {
                 warnAboutNote(failed);
             }
@@ -214,7 +251,9 @@ public final class TableRepair {
     ///
     /// @param event describes the difference
     void diverged(Position at, String event) {
-        if (whyUntrusted() != null) return;
+        if (!state.serves()) return;
+        if (state == SAVING) forgetFaults();
+        moveTo(WRONG);
         difference = "this node's data differs from the majority's as of entry " + at.index()
                 + ", and is being replaced";
         events.add(Kind.STATE_DIVERGED, self, at, true, event);
@@ -223,15 +262,16 @@ public final class TableRepair {
 
     /// The tables match the majority's. Later writes may have replaced or deleted the wrong rows.
     void agreed(Position at) {
-        if (difference == null || fetch.isUnderWay()) return;
+        if (state != WRONG || difference == null || fetch.isUnderWay()) return;
         difference = null;
+        moveTo(stateOfFaults());
         if (damage == null)
             repaired("as of entry " + at.index() + " the data matches the majority's");
     }
 
     /// The tables of this leader are known to be correct, so they can replace diverged ones.
     void confirmedBy(NodeId leader) {
-        if (difference != null && !isArchiving) fetch.repair(leader);
+        if (state == WRONG && difference != null && !isArchiving) fetch.repair(leader);
     }
 
     private void suspect() {
@@ -257,29 +297,16 @@ public final class TableRepair {
 
     public void onHeartbeat(Raft raft, long nowNanos) {
         tolerateIfAlone(raft);
-        if (lacksTables && !isReplaced) checkWhetherPassed();
+        if (state == MISSING) checkWhetherPassed();
         heartbeatsAsLeader = damage != null && raft.leads() ? heartbeatsAsLeader + 1 : 0;
-        if (damage == null || fetch.isUnderWay() || isReapplying || isArchiving) return;
-        if (isReplaced) {
-            damageRepaired(nowNanos);
-        } else if (--heartbeatsUntilFetch <= 0 && !isPausing(nowNanos)
-                && !awaitsHandover(raft)) {
+        if (fetch.isUnderWay() || state.appliesFromLog() || isArchiving) return;
+        if (state == SAVING) {
+            finish(nowNanos);
+        } else if ((damage != null || state == MISSING) && --heartbeatsUntilFetch <= 0
+                && !isPausing(nowNanos) && !awaitsHandover(raft)) {
             heartbeatsUntilFetch = RETRY_HEARTBEATS;
-            fetchIfRoom();
+            fetch.repairFromAny();
         }
-    }
-
-    /// An attempt without space would fill the disk, on which the node may still be serving. A node
-    /// without tables tries it now and then, because the snapshot may be smaller than its old files.
-    private void fetchIfRoom() {
-        if (storage.hasRoomForCopy()) {
-            retriesWithoutRoom = 0;
-        } else {
-            boolean isDue = retriesWithoutRoom++ % RETRIES_WITHOUT_ROOM == 0;
-            if (isDue) log.warn("the repair needs disk space for a second copy of the data");
-            if (!isDue || !lacksTables) return;
-        }
-        fetch.repairFromAny();
     }
 
     /// Shared storage may have failed the reads of all nodes, so that none can be a source.
@@ -288,54 +315,60 @@ public final class TableRepair {
         heartbeatsUntilCheck = Integer.MAX_VALUE;
         background.build(storage::hasDamagePassed, hasPassed -> {
             heartbeatsUntilCheck = CHECK_HEARTBEATS;
-            if (hasPassed && !isReplaced && lacksTables && !fetch.isReceiving())
+            if (hasPassed && state == MISSING && !fetch.isReceiving())
                 context.fail(new StorageException("its disk had failed, and works again"));
         }, context::fail);
     }
 
     private boolean awaitsHandover(Raft raft) {
-        return raft.leads() && heartbeatsAsLeader <= HANDOVER_HEARTBEATS && !lacksTables
+        return raft.leads() && heartbeatsAsLeader <= HANDOVER_HEARTBEATS && state != MISSING
                 && !raft.membership().isSoleVoter(self);
     }
 
     private boolean isPausing(long nowNanos) {
         int doublings = Math.min(recentRepairs - REPAIRS_WITHOUT_PAUSE, PAUSE_DOUBLINGS_MAX);
-        return doublings >= 0 && nowNanos - repairedNanos < PAUSE_MIN.toNanos() << doublings;
+        return damage != null && doublings >= 0
+                && nowNanos - repairedNanos < PAUSE_MIN.toNanos() << doublings;
     }
 
-    private void damageRepaired(long nowNanos) {
+    private void finish(long nowNanos) {
+        if (damage != null) {
+            recentRepairs = nowNanos - repairedNanos < FORGET_AFTER.toNanos()
+                    ? recentRepairs + 1
+                    : 1;
+            repairedNanos = nowNanos;
+        }
+        forgetFaults();
+        moveTo(SOUND);
+        repaired("the data was replaced from a snapshot, and continues from entry "
+                + storage.appliedIndex());
+    }
+
+    private void forgetFaults() {
         damage = null;
-        isReplaced = false;
-        recentRepairs = nowNanos - repairedNanos < FORGET_AFTER.toNanos() ? recentRepairs + 1 : 1;
-        repairedNanos = nowNanos;
-        replaced();
+        difference = null;
+        wasDropped = false;
     }
 
     /// A snapshot has replaced the tables. If it is older than what Raft has delivered, the log
     /// supplies the rest.
     public void installed(Raft raft) {
-        boolean hadDiverged = difference != null;
-        difference = null;
-        isReplaced = damage != null;
-        Runnable upToDate = () -> {
-            isReapplying = false;
-            lacksTables = false;
-            if (hadDiverged && damage == null) replaced();
-            // Writes have waited for the tables.
-            context.scheduleTurn();
-        };
-        if (storage.appliedIndex() >= raft.appliedIndex()) {
-            upToDate.run();
-        } else {
-            isReapplying = true;
-            owner.tablesReverted();
-            applier.applyDelivered(raft, upToDate);
+        if (replays == 0 && storage.appliedIndex() >= raft.appliedIndex()) {
+            upToDate();
+            return;
         }
+        moveTo(state.lacksTables() ? REFILLING : REAPPLYING);
+        replays++;
+        owner.tablesReverted();
+        applier.applyDelivered(raft, () -> {
+            if (--replays == 0) upToDate();
+        });
     }
 
-    private void replaced() {
-        repaired("the data was replaced from a snapshot, and continues from entry "
-                + storage.appliedIndex());
+    private void upToDate() {
+        if (state != SOUND) moveTo(SAVING);
+        // Writes have waited for the tables.
+        context.scheduleTurn();
     }
 
     private void repaired(String text) {

@@ -5,7 +5,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.bellwether.api.NodeId;
 import org.bellwether.checks.NodeIntegrity;
-import org.bellwether.checks.NodeIntegrity.TableState;
 import org.bellwether.checks.ScrubStatus;
 import org.bellwether.node.checksums.TableRepair;
 import org.bellwether.node.context.NodeContext;
@@ -49,12 +48,7 @@ public final class PeerIntegrity {
     }
 
     public NodeIntegrity own() {
-        return new NodeIntegrity(ownTables(), scrub.get());
-    }
-
-    private TableState ownTables() {
-        if (repair.damage() == null && repair.whyUntrusted() == null) return TableState.INTACT;
-        return repair.isUnderWay() ? TableState.REPAIRING : TableState.CORRUPT;
+        return new NodeIntegrity(repair.tables(), scrub.get());
     }
 
     /// Returns the last that is known of a node, which may be this one; null if it has told nothing.

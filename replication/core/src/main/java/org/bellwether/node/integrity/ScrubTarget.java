@@ -1,5 +1,6 @@
 package org.bellwether.node.integrity;
 
+import org.bellwether.node.background.TableReader;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.checksums.TableRepair;
@@ -14,7 +15,7 @@ import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// The node's side of the scrub, which runs on a thread of its own. All methods are called on the loop.
-public final class ScrubTarget {
+public final class ScrubTarget implements TableReader {
     private final NodeId self;
     private final Storage storage;
     private final LogWriter logWriter;
@@ -35,6 +36,7 @@ public final class ScrubTarget {
         this.events = events;
     }
 
+    @Override
     public void tablesReplaced() {
         tablesGeneration++;
     }

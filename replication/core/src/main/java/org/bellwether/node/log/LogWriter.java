@@ -240,6 +240,11 @@ public final class LogWriter {
             waitingCompactions.add(compaction);
     }
 
+    /// See [LogStore#compactableBytes].
+    public void measureCompactable(Consumer<Long> done) {
+        run(log::compactableBytes, done);
+    }
+
     /// @param submitted bytes of all records given to the log before
     private void prepareOnDisk(long submitted) throws Exception {
         var now = log.prepare();

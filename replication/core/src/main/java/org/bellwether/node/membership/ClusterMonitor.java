@@ -50,6 +50,7 @@ public final class ClusterMonitor {
     private final HandoverBudget budget;
     private final Handovers handovers;
     private final LeaderRelief relief;
+    private final FullLeader fullLeader;
     private final ClusterViewBuilder views;
     private final List<Consumer<? super SecurityRecord>> securityListeners = new ArrayList<>(1);
     private long securityIndex;
@@ -72,7 +73,8 @@ public final class ClusterMonitor {
         this.throttling = new Throttling(settings.cluster(), loop.nanoTime());
         this.vitals = new VitalsExchange(settings, context, logWriter.recentSyncs(), diagnosis,
                 throttling, loop.nanoTime());
-        this.health = new NodeHealth(settings, loop, storage, logWriter, lag, diagnosis, context,
+        this.health = new NodeHealth(settings, loop, storage, maintenance.room(), logWriter, lag,
+                diagnosis, context,
                 events);
         this.views = new ClusterViewBuilder(self, settings.cluster().tick(), links, catchUpMonitor,
                 health, maintenance.integrity());
@@ -82,6 +84,7 @@ public final class ClusterMonitor {
         this.handovers = new Handovers(loop, context, survey, budget);
         this.relief = new LeaderRelief(settings, maintenance.repair(), health, survey, throttling,
                 handovers, events);
+        this.fullLeader = new FullLeader(settings, health, survey, handovers, events);
     }
 
     // Members.
@@ -214,6 +217,16 @@ public final class ClusterMonitor {
         return health.isMajorityFull(raft);
     }
 
+    /// See [FullLeader#expectsSuccessor].
+    public boolean expectsSuccessor(Raft raft) {
+        return fullLeader.expectsSuccessor(raft, loop.nanoTime());
+    }
+
+    /// See [NodeHealth#awaitsHeadroom].
+    boolean awaitsHeadroom() {
+        return health.awaitsHeadroom();
+    }
+
     /// See [NodeHealth#compareWithOwnLog].
     public void compareWithOwnLog(Raft raft, NodeId from, Message.HeartbeatReply reply) {
         health.compareWithOwnLog(raft, from, reply);
@@ -256,6 +269,7 @@ public final class ClusterMonitor {
         if (!raft.leads()) return;
         catchUpMonitor.onHeartbeat(raft, nowNanos);
         handovers.rank(raft);
+        fullLeader.onHeartbeat(raft, nowNanos);
         relief.onHeartbeat(raft, nowNanos);
     }
 
@@ -278,6 +292,7 @@ public final class ClusterMonitor {
         if (raft.leader() != null) relief.leaderElected(loop.nanoTime());
         if (!raft.leads()) return;
         health.becameLeader();
+        fullLeader.becameLeader(loop.nanoTime());
         divergence.becameLeader();
     }
 

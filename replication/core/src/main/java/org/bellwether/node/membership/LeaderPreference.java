@@ -27,7 +27,7 @@ public final class LeaderPreference {
     private final Duration timeout;
     private final Loop loop;
     private final KeyValueStore store;
-    private final SuccessorSurvey survey;
+    private final ClusterMonitor cluster;
     private final HandoverBudget budget;
     private final VoterRules rules;
     private boolean wantsToLead;
@@ -45,7 +45,7 @@ public final class LeaderPreference {
         this.timeout = settings.cluster().electionTimeout();
         this.loop = loop;
         this.store = store;
-        this.survey = cluster.survey();
+        this.cluster = cluster;
         this.budget = cluster.budget();
         this.rules = rules;
         this.wantsToLead = settings.joinRecord().self().placement().isPreferredLeader();
@@ -67,7 +67,7 @@ public final class LeaderPreference {
         if (isOnTrial) budget.spend(loop.nanoTime());
         isOnTrial = false;
         var next = nextLeader();
-        if (next == null || !next.member().id().equals(self)) {
+        if (next == null || !next.member().id().equals(self) || cluster.awaitsHeadroom()) {
             heartbeats = 0;
             return;
         }
@@ -98,7 +98,8 @@ public final class LeaderPreference {
                 .filter(peer -> peer.member().voter()
                         && peer.member().placement().isPreferredLeader())
                 .toList();
-        var best = SuccessorRanking.best(preferred.stream().map(survey::ofPublished).toList(),
+        var best = SuccessorRanking.best(
+                preferred.stream().map(cluster.survey()::ofPublished).toList(),
                 SuccessorRanking.Demand.FIT);
         return preferred.stream().filter(peer -> peer.member().id().equals(best)).findFirst()
                 .orElse(null);

@@ -117,7 +117,7 @@ public final class LeaderTerm {
         changes.expire(nowNanos);
         upgrade.expire(nowNanos);
         upgrade.advance(raft);
-        changes.onHeartbeat(raft, nowNanos);
+        changes.onHeartbeat(raft, leadership.peers(raft), nowNanos);
         if (changes.needsSuccessor(raft)) leadership.handOverBeforeLosingVote(raft);
     }
 

@@ -1,5 +1,7 @@
 package org.bellwether.node.membership;
 
+import java.util.List;
+import org.bellwether.api.ClusterView;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.ClusterEvent.Kind;
@@ -113,6 +115,10 @@ public final class Leadership {
         var raft = context.raft();
         if (to == null && raft != null) cluster.handovers().rank(raft);
         context.handle(new Event.Transfer(to));
+    }
+
+    List<ClusterView.Peer> peers(Raft raft) {
+        return cluster.view(raft, null).members();
     }
 
     void handOverBeforeLosingVote(Raft raft) {

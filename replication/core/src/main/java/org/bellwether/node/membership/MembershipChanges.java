@@ -1,5 +1,6 @@
 package org.bellwether.node.membership;
 
+import org.bellwether.api.ClusterView;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -99,8 +100,8 @@ public final class MembershipChanges {
         }
     }
 
-    void onHeartbeat(Raft raft, long nowNanos) {
-        planner.onHeartbeat(raft);
+    void onHeartbeat(Raft raft, List<ClusterView.Peer> peers, long nowNanos) {
+        planner.onHeartbeat(raft, peers);
         pace.onHeartbeat(raft, planner.awaitedLearner(raft), nowNanos);
         advance(raft);
     }
@@ -301,6 +302,8 @@ public final class MembershipChanges {
             case SAFE -> decision;
             case CHECKING -> new Decision.Wait();
             case UNSAFE -> new Decision.Refuse("too few of the remaining voters are alive");
+            case UNABLE -> new Decision.Refuse(
+                    "too few of the remaining voters can store writes: their disks are full, or they are far behind");
         };
     }
 

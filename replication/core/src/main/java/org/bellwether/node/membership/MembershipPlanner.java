@@ -1,5 +1,6 @@
 package org.bellwether.node.membership;
 
+import org.bellwether.api.ClusterView.Peer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,8 @@ import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the membership changes that a leader makes by itself. It completes each [Succession], keeps
-/// as many voters as wanted, replaces those that have been silent for long, and moves votes to the
-/// nodes that the [VoterRules] favour.
+/// as many voters as wanted, replaces those that have been silent for long or cannot store, and moves
+/// votes to the nodes that the [VoterRules] favour.
 ///
 /// After each change a majority of the new voters is alive. A vote moves in two changes: a learner
 /// is promoted, and the worst voter is then one too many. Each step follows from the membership
@@ -27,6 +28,8 @@ final class MembershipPlanner {
     private final VoterRules rules;
     /// For how many heartbeats in a row each member was heard, up to [#STEADY_HEARTBEATS].
     private final Map<NodeId, Integer> heardHeartbeats = new TreeMap<>();
+    /// The same for the members that are up, but [cannot store][Peer#canStore].
+    private final Map<NodeId, Integer> unableHeartbeats = new TreeMap<>();
     private final NodeId self;
     private final int silentTicksMax;
     private final long deadTicks;
@@ -46,7 +49,12 @@ final class MembershipPlanner {
                 Math.ceilDiv(silentTicksMax, config.ticks(config.heartbeat())));
     }
 
-    void onHeartbeat(Raft raft) {
+    void onHeartbeat(Raft raft, List<Peer> peers) {
+        var unable = peers.stream().filter(peer -> peer.isUp() && !peer.canStore())
+                .map(peer -> peer.member().id()).toList();
+        unableHeartbeats.keySet().retainAll(unable);
+        unable.forEach(node -> unableHeartbeats.merge(node, 1,
+                (sum, _) -> Math.min(sum + 1, STEADY_HEARTBEATS)));
         commitIndexTwoHeartbeatsAgo = commitIndexOneHeartbeatAgo;
         commitIndexOneHeartbeatAgo = raft.commitIndex();
         livenessCheck.onHeartbeat();
@@ -74,6 +82,10 @@ final class MembershipPlanner {
         if (node.equals(self)) return false;
         var report = raft.report(node);
         return report != null && report.silentTicks() >= deadTicks;
+    }
+
+    private boolean canStore(Raft raft, NodeId node) {
+        return mayBeAlive(raft, node) && !unableHeartbeats.containsKey(node);
     }
 
     private boolean hasCaughtUp(Raft raft, NodeId node) {
@@ -107,9 +119,15 @@ final class MembershipPlanner {
         if (missing < 0) return null;
         var dead = deadVoter(raft, membership);
         var leaving = dead != null ? dead : votingStandby(membership);
-        return missing > 0 || leaving != null
-                ? bestLearner(raft, leaving, isEligible)
-                : betterPlacedLearner(raft, isEligible);
+        if (missing > 0 || leaving != null) return bestLearner(raft, leaving, isEligible);
+        // A vote that only moves needs a learner that is sure to do better.
+        var isSpare = isEligible.and(node -> canStore(raft, node));
+        var unable = membership.voters().stream()
+                .filter(voter -> unableHeartbeats.getOrDefault(voter, 0) >= STEADY_HEARTBEATS)
+                .findFirst();
+        return unable.isPresent()
+                ? bestLearner(raft, unable.get(), isSpare)
+                : betterPlacedLearner(raft, isSpare);
     }
 
     private @Nullable NodeId bestLearner(Raft raft, @Nullable NodeId leaving,
@@ -117,6 +135,7 @@ final class MembershipPlanner {
         var staying = votersWithout(raft.membership(), leaving);
         return candidates(raft, isEligible)
                 .min(Comparator.comparing((Member learner) -> learner.replaces() == null)
+                        .thenComparing(learner -> !canStore(raft, learner.id()))
                         .thenComparing(learner -> with(staying, learner), rules.bestFirst())
                         .thenComparingLong(learner -> -matchOf(raft, learner.id()))
                         .thenComparing(Member::id))
@@ -146,7 +165,9 @@ final class MembershipPlanner {
         /// The answer comes with a later heartbeat; ask again then.
         CHECKING,
         /// Too few of its voters are alive.
-        UNSAFE
+        UNSAFE,
+        /// Too few of its voters can store, and enough of the present ones can.
+        UNABLE
     }
 
     Safety safety(Raft raft, Membership next) {
@@ -156,6 +177,10 @@ final class MembershipPlanner {
         } else if (!isMajority(next, voter -> mayBeAlive(raft, voter))) {
             safety = Safety.UNSAFE;
         }
+        // A cluster whose disks are full must be able to move to larger ones.
+        if (safety == Safety.SAFE && !isMajority(next, voter -> canStore(raft, voter))
+                && isMajority(raft.membership(), voter -> canStore(raft, voter)))
+            safety = Safety.UNABLE;
         if (safety != Safety.CHECKING) livenessCheck.reset();
         return safety;
     }
@@ -271,6 +296,7 @@ final class MembershipPlanner {
         if (membership.voters().size() <= membership.votersTarget()) return null;
         return membership.voters().stream()
                 .min(Comparator.comparing((NodeId id) -> isHeard(raft, id))
+                        .thenComparing(id -> canStore(raft, id))
                         .thenComparing(id -> votersWithout(membership, id), rules.bestFirst())
                         .thenComparing(self::equals)
                         .thenComparingLong(id -> matchOf(raft, id)).thenComparing(id -> id))

@@ -1,5 +1,6 @@
 package org.bellwether.node.membership;
 
+import org.bellwether.node.room.DiskRoom;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,7 +25,6 @@ import org.bellwether.raft.Message;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage.Health;
 import org.bellwether.transport.PeerMessage.Healths;
@@ -43,9 +43,14 @@ final class NodeHealth {
     private static final Duration DOWN_AFTER = Duration.ofSeconds(10);
     /// A node is a member before its process has started.
     private static final Duration JOIN_MAX = Duration.ofMinutes(1);
+    /// The free space shows no quota and no lack of inodes, and each compaction frees a little. So a
+    /// node that was full despite ample space reports no headroom for this long.
+    private static final int HEADROOM_HEARTBEATS = 100;
+    private static final long AMPLE_BYTES = 256 << 20;
 
     private final NodeId self;
-    private final RowStorage storage;
+    private final Storage storage;
+    private final DiskRoom room;
     private final LogWriter logWriter;
     private final NodeContext context;
     private final EventLog events;
@@ -54,6 +59,11 @@ final class NodeHealth {
     private final PauseMeter pauses;
     private final Duration tick;
     private boolean reportedFull;
+    private boolean awaitsHeadroom;
+    private boolean wasDiskFull;
+    /// When the disk last became full.
+    private boolean hadAmpleSpace;
+    private int heartbeatsUntilHeadroom;
     BooleanSupplier doClientsWait = () -> false;
 
     /// Used by a leader only.
@@ -87,11 +97,13 @@ final class NodeHealth {
         }
     }
 
-    NodeHealth(NodeSettings settings, Loop loop, Storage storage, LogWriter logWriter,
+    NodeHealth(NodeSettings settings, Loop loop, Storage storage, DiskRoom room,
+            LogWriter logWriter,
             ReplicationLag replicationLag, Diagnosis diagnosis,
             NodeContext context, EventLog events) {
         this.self = settings.self();
         this.storage = storage;
+        this.room = room;
         this.pauses = new PauseMeter(settings.cluster(), loop);
         this.tick = settings.cluster().tick();
         this.logWriter = logWriter;
@@ -116,10 +128,29 @@ final class NodeHealth {
     private Health ownHealth(long nowNanos) {
         long unsynced = logWriter.unsyncedNanos(nowNanos) / 1_000_000;
         return new Health((int) Math.min(unsynced, Integer.MAX_VALUE),
-                logWriter.isFull() || !storage.hasRoom()
+                logWriter.isFull() || !storage.hasRoom() || room.blocksLog()
                         || storage.isCongested() && storage.isFull(),
                 pauses.isStarved(),
-                doClientsWait.getAsBoolean() && storage.metadata().version() >= RulesVersion.V8);
+                doClientsWait.getAsBoolean() && storage.metadata().version() >= RulesVersion.V8,
+                hasHeadroom() && storage.metadata().version() >= RulesVersion.V10);
+    }
+
+    /// Whether this node's disk lets it take only deletes. A full heap does not count, because the
+    /// node would have to apply its successor's writes all the same.
+    boolean isDiskFull() {
+        return logWriter.isFull() || storage.isDiskFull();
+    }
+
+    /// Equal disks fill together, so a successor needs much more space than a full leader has.
+    private boolean hasHeadroom() {
+        return heartbeatsUntilHeadroom == 0 && !logWriter.isNearlyFull()
+                && !storage.needsDiskSpace() && storage.hasRoom()
+                && !room.blocksLog();
+    }
+
+    /// Whether this node's disk was full, and has had no headroom since.
+    boolean awaitsHeadroom() {
+        return awaitsHeadroom;
     }
 
     void becameLeader() {
@@ -132,6 +163,14 @@ final class NodeHealth {
     /// @param bytesApplied size of all entries applied since the start of this process
     void onHeartbeat(Raft raft, long bytesApplied, long nowNanos) {
         replicationLag.onHeartbeat(storage.appliedIndex(), bytesApplied);
+        boolean isFull = isDiskFull();
+        if (isFull && !wasDiskFull)
+            hadAmpleSpace = !storage.needsDiskSpace() && storage.space().freeBytes() > AMPLE_BYTES;
+        wasDiskFull = isFull;
+        heartbeatsUntilHeadroom = isFull && hadAmpleSpace
+                ? HEADROOM_HEARTBEATS
+                : Math.max(0, heartbeatsUntilHeadroom - 1);
+        awaitsHeadroom = isFull || awaitsHeadroom && !hasHeadroom();
         if (!raft.leads()) {
             reportToLeader(raft, nowNanos);
             return;
@@ -281,6 +320,13 @@ final class NodeHealth {
         var record = records.get(peer);
         return record != null && record.report != null
                 && nowNanos - record.reportNanos <= REPORT_AGE_MAX_NANOS;
+    }
+
+    /// Whether the peer's current report shows headroom.
+    boolean hasHeadroom(NodeId peer, long nowNanos) {
+        var record = records.get(peer);
+        return hasReported(peer, nowNanos) && record != null && record.report != null
+                && record.report.hasHeadroom();
     }
 
     /// Whether so many voters are full that new entries could not be committed. The leader must not append then:

@@ -31,9 +31,11 @@ final class SuccessorRanking {
     /// @param isThrottled whether it has lately warned that it gets too little CPU time
     /// @param hasReported whether it reports its troubles to this leader. That affects no rank,
     ///                    because the reports reach a new leader in any order
+    /// @param hasHeadroom whether its current report shows that its disk is far from full
     /// @param matchIndex  the last entry that it is known to have synced
     record Prospect(NodeId id, Contact contact, Soundness tables, boolean isBehind, Fitness fitness,
-            boolean isThrottled, boolean hasReported, Duty duty, long matchIndex) {}
+            boolean isThrottled, boolean hasReported, boolean hasHeadroom, Duty duty,
+            long matchIndex) {}
 
     /// The best comes first.
     enum Contact {
@@ -66,12 +68,14 @@ final class SuccessorRanking {
         TROUBLED
     }
 
-    /// Requirements for a successor. All but the first two imply [#FIT].
+    /// Requirements for a successor. All but the first three imply [#FIT].
     enum Demand {
         /// For a leader that cannot execute writes: any voter that may be able to.
         PLAUSIBLE_TABLES,
         /// The same, without a doubt. It also suits a leader that is to lose its vote.
         SOUND_TABLES,
+        /// For a full leader. Even a slow disk is better than that.
+        HEADROOM,
         /// It can take over at once, is no standby, and has no known problem.
         FIT,
         /// For a leader with a symptom, which the successor must be known to lack.
@@ -84,6 +88,7 @@ final class SuccessorRanking {
                 case PLAUSIBLE_TABLES ->
                     voter.tables == Soundness.SOUND || voter.tables == Soundness.DOUBTFUL;
                 case SOUND_TABLES -> voter.tables == Soundness.SOUND;
+                case HEADROOM -> voter.tables == Soundness.SOUND && voter.hasHeadroom;
                 case FIT -> voter.tables == Soundness.SOUND && !voter.isBehind && voter.hasReported
                         && voter.fitness != Fitness.TROUBLED && voter.duty != Duty.STANDBY;
                 case PROVEN -> FIT.isMetBy(voter) && voter.fitness == Fitness.WELL;

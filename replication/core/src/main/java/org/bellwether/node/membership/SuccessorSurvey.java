@@ -89,6 +89,7 @@ final class SuccessorSurvey {
             voters.add(new Prospect(id, contactWith(id, report, nowNanos), tablesOf(id, report),
                     report.matchIndex() < previousCommitIndex, fitnessOf(member),
                     throttling.hasWarned(id), health.hasReported(id, nowNanos),
+                    health.hasHeadroom(id, nowNanos),
                     member.placement().duty(), report.matchIndex()));
         }
         return voters;
@@ -104,7 +105,7 @@ final class SuccessorSurvey {
                 hasDamagedTables(member.id()) || peer.appliedIndex() == 0
                         ? Soundness.DAMAGED
                         : Soundness.SOUND,
-                false, isTroubled ? Fitness.TROUBLED : Fitness.UNPROVEN, false, true,
+                false, isTroubled ? Fitness.TROUBLED : Fitness.UNPROVEN, false, true, false,
                 member.placement().duty(), 0);
     }
 

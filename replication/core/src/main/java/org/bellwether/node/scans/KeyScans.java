@@ -1,5 +1,6 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.node.background.TableReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Large tables in memory cannot afford that, because the first page of a view sorts all its keys.
 /// There, a page that continues one of this node comes from the latest view, which all scans share.
-public final class KeyScans {
+public final class KeyScans implements TableReader {
     /// An open view keeps all rows that have changed since.
     private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long AGE_NANOS = Duration.ofSeconds(60).toNanos();
@@ -39,6 +40,7 @@ public final class KeyScans {
             "this node has not read the keys in time");
 
     private final Supplier<KeyView> views;
+    private final Supplier<Outcome> notReady;
     private final BackgroundThread background;
     private final Loop loop;
     private @Nullable Shared sharedView;
@@ -71,8 +73,10 @@ public final class KeyScans {
         }
     }
 
-    public KeyScans(Supplier<KeyView> views, BackgroundThread background, Loop loop) {
+    public KeyScans(Supplier<KeyView> views, Supplier<Outcome> notReady,
+            BackgroundThread background, Loop loop) {
         this.views = views;
+        this.notReady = notReady;
         this.background = background;
         this.loop = loop;
     }
@@ -104,9 +108,10 @@ public final class KeyScans {
     }
 
     /// Fails the scans that have no view yet.
-    public void failQueued(Outcome outcome) {
+    @Override
+    public void tablesSuspected() {
         for (var scan : List.copyOf(queued))
-            answer(scan.read, outcome);
+            answer(scan.read, notReady.get());
     }
 
     private void start(@Nullable Bytes after, Function<KeyView, Result> pages, PendingRead read) {
@@ -175,15 +180,19 @@ public final class KeyScans {
             dropView();
     }
 
-    /// @param outcome for the callers that wait
+    @Override
     public void close(Outcome outcome) {
         dropView();
         for (var read : List.copyOf(waiting))
             answer(read, outcome);
     }
 
-    /// Called when the tables were replaced, and before a new view.
-    public void dropView() {
+    @Override
+    public void tablesReplaced() {
+        dropView();
+    }
+
+    private void dropView() {
         var old = sharedView;
         if (old == null) return;
         sharedView = null;

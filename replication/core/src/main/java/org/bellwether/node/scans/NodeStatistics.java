@@ -1,5 +1,7 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.node.background.TableReader;
+import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +24,7 @@ import org.bellwether.node.loop.Loop;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [KeyStatistics] on the tables of a node.
-public final class NodeStatistics implements KeyStatistics {
+public final class NodeStatistics implements KeyStatistics, TableReader {
     /// A longer search would keep its view, and its client, waiting.
     private static final long SEARCH_NANOS = Duration.ofSeconds(1).toNanos();
     /// Between two slices, so that clients get most of the processor.
@@ -102,7 +104,8 @@ public final class NodeStatistics implements KeyStatistics {
         }
     }
 
-    public void close() {
+    @Override
+    public void close(Outcome outcome) {
         List.copyOf(searches).forEach(search -> search.fail("the node is closing"));
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.node.background.TableReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A read holds no view while it waits. All that arrive during one round share the view of the next,
 /// which is at least as fresh as they need. So writes between the reads cost no further views.
-public final class RangeScans {
+public final class RangeScans implements TableReader {
 
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Outcome.Busy.FULL,
             "this node has not read the range in time");
@@ -103,6 +104,7 @@ public final class RangeScans {
     }
 
     /// Fails the reads that have no view yet, because a repair may install older tables.
+    @Override
     public void tablesSuspected() {
         var callers = List.copyOf(arrived);
         arrived.clear();
@@ -110,7 +112,7 @@ public final class RangeScans {
         PendingCall.answerAll(callers, context.notReady());
     }
 
-    /// @param outcome for the callers that wait
+    @Override
     public void close(Outcome outcome) {
         var callers = callers();
         arrived.clear();

@@ -1,5 +1,6 @@
 package org.bellwether.node.scans;
 
+import org.bellwether.node.background.TableReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers reads that take too long for the event loop, such as `HGETALL` of a million fields. Each runs in the background, on
 /// a view of the moment at which it was due, so it is as atomic and as fresh as any other read.
-public final class SlowReads {
+public final class SlowReads implements TableReader {
     private static final int VIEWS_MAX = 64;
 
     /// A small node gives a read less time. The [Machine] limits the memory that the read holds.
@@ -123,6 +124,7 @@ public final class SlowReads {
     }
 
     /// Fails the reads that have no view yet, because a repair may install older tables.
+    @Override
     public void tablesSuspected() {
         waiting -= withoutView.size();
         takeWithoutView().forEach(each -> each.caller.answer(context.notReady()));
@@ -176,7 +178,7 @@ public final class SlowReads {
         return Stream.concat(Stream.ofNullable(running), queued).map(Waiting::caller).toList();
     }
 
-    /// @param outcome for the callers that wait
+    @Override
     public void close(Outcome outcome) {
         var callers = callers();
         views.forEach(each -> each.view.close());

@@ -1,5 +1,7 @@
 package org.bellwether.node.snapshots;
 
+import org.bellwether.node.background.TableReader;
+import org.bellwether.api.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,7 +18,7 @@ import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 
 /// The backups that clients are reading from this node.
-public final class Backups {
+public final class Backups implements TableReader {
     private final BackgroundThread background;
     private final NodeContext context;
     private final List<Reading> open = new ArrayList<>();
@@ -39,11 +41,13 @@ public final class Backups {
     }
 
     /// Later errors of open backups say nothing about the tables.
+    @Override
     public void tablesReplaced() {
         replacements++;
     }
 
-    public void close() {
+    @Override
+    public void close(Outcome outcome) {
         List.copyOf(open).forEach(Reading::close);
     }
 

@@ -48,6 +48,8 @@ public final class Checkpointer {
     private long compactedWhenHeld;
     /// See [#discardLogThrough].
     private long discardThrough;
+    /// See [#dropLogThrough].
+    private long dropThrough;
     /// Counts the calls of [#rewriteTables], and those that a flush has served.
     private long rewritesWanted;
     private long rewritesDone;
@@ -108,6 +110,15 @@ public final class Checkpointer {
         return rewritesDone < rewritesWanted || discardThrough > 0;
     }
 
+    /// Compacts the log of a placeholder, whose entries up to this index only other nodes will have.
+    public void dropLogThrough(long index) {
+        dropThrough = index;
+    }
+
+    public boolean isDroppingLog() {
+        return dropThrough > 0;
+    }
+
     public boolean isCompactingLog() {
         return compacting;
     }
@@ -125,6 +136,8 @@ public final class Checkpointer {
             flush(nowNanos);
         source.advanceHolds(raft, new LogMark(storage.appliedIndex(), bytesApplied));
         if (storage.needsDiskSpace()) source.cancelOutdatedTransfers(raft);
+        if (!compacting && dropThrough > 0)
+            compact(Math.min(dropThrough, raft.appliedAndSyncedIndex()), 0, _ -> dropThrough = 0);
         if (!compacting && !suspected) compactLog(raft);
         storage.reclaimSpace();
     }

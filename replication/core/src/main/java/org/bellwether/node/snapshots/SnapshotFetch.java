@@ -1,5 +1,7 @@
 package org.bellwether.node.snapshots;
 
+import org.bellwether.node.background.TableReader;
+import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -34,12 +36,17 @@ import org.slf4j.LoggerFactory;
 ///
 /// If anything fails, the fetch ends. The leader offers a snapshot again for as long as the node
 /// needs one.
-public final class SnapshotFetch {
+public final class SnapshotFetch implements TableReader {
     private static final Logger log = LoggerFactory.getLogger(SnapshotFetch.class);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration BACK_OFF = Duration.ofSeconds(1);
     private static final Duration BACK_OFF_MAX = Duration.ofMinutes(1);
+    /// A transfer that has failed for lack of space is not repeated for this many times its duration.
+    private static final int PAUSE_PER_TRANSFER = 10;
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
+    /// After this time, the size of a snapshot that did not fit is asked again.
+    private static final Duration SIZE_CHECK = Duration.ofSeconds(3);
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
     /// Much shorter than the time after which the sender closes an idle transfer.
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
@@ -65,6 +72,12 @@ public final class SnapshotFetch {
         /// Whether older tables may be installed: the log must still have all entries after them.
         boolean mayRevertTo(long applied);
 
+        /// Whether the disk has room for a snapshot. If not, the node may make some.
+        boolean admits(long bytes);
+
+        /// Snapshots that were admitted have repeatedly run out of space, as under a quota.
+        void ranOutOfSpace();
+
         /// The tables were replaced.
         void installed(SnapshotHead head);
 
@@ -85,6 +98,8 @@ public final class SnapshotFetch {
         final TableChecksum.Sum sum = new TableChecksum.Sum();
         /// Used by the background thread.
         final SliceDecoder slices = new SliceDecoder(this::store);
+        final long beganNanos;
+        boolean hasSize;
         long heardNanos;
         long askedNanos;
         /// Null until the head has arrived.
@@ -104,6 +119,7 @@ public final class SnapshotFetch {
             this.repair = repair;
             this.from = from;
             this.transfer = transfer;
+            this.beganNanos = now;
             this.heardNanos = now;
         }
 
@@ -131,6 +147,7 @@ public final class SnapshotFetch {
         this.context = context;
         this.owner = owner;
         this.transfers = transfers;
+        this.retryNanos = loop.nanoTime();
     }
 
     public boolean isUnderWay() {
@@ -158,8 +175,14 @@ public final class SnapshotFetch {
         if (!senders.isEmpty()) repair(senders.getFirst());
     }
 
+    /// The node has made room, so the next attempt need not wait.
+    public void endPause() {
+        failures = 0;
+        retryNanos = loop.nanoTime();
+    }
+
     private void begin(NodeId from, boolean repair) {
-        if (current != null || failures > 0 && loop.nanoTime() - retryNanos < 0) return;
+        if (current != null || loop.nanoTime() - retryNanos < 0) return;
         current = new Transfer(senderFor(from), ++transfers, repair, loop.nanoTime());
         log.debug("asking {} for a snapshot, because {}", context.nameOf(current.from), repair
                 ? "this node's data is corrupt"
@@ -210,6 +233,13 @@ public final class SnapshotFetch {
         if (now == null || now.head != null) return;
         if (!isUseful(now, begin.head())) {
             giveUp(now, "it is not newer than this node's data");
+            return;
+        }
+        now.hasSize = begin.bytes() > 0;
+        if (!owner.admits(begin.bytes())) {
+            if (now.hasSize) context.send(from, new PeerMessage.SnapshotDeclined(now.transfer));
+            retryNanos = loop.nanoTime() + SIZE_CHECK.toNanos();
+            giveUp(now, "this node has no space for it");
             return;
         }
         now.window = new SliceWindow(begin.head());
@@ -307,8 +337,10 @@ public final class SnapshotFetch {
         });
     }
 
+    /// A restart of the log needs a new file. The tables are durable, so compaction frees the space.
     private void reportInstalled(Transfer now, SnapshotHead head) {
-        if (context.logHasRoom()) {
+        var raft = context.raft();
+        if (context.logHasRoom() || raft != null && raft.hasDelivered(head.position().index())) {
             end(now);
             failedSenders.clear();
             reportedSenders.clear();
@@ -330,11 +362,12 @@ public final class SnapshotFetch {
         if (now.ended) return;
         switch (failure) {
             case StorageFullException _ -> {
-                if (now.repair) {
-                    log.warn("the repair needs disk space for a second copy of the data");
-                    backOff();
-                }
+                log.warn("a snapshot has not fit on this node: {}", failure.getMessage());
+                backOff();
+                retryNanos += Math.min(PAUSE_PER_TRANSFER * (loop.nanoTime() - now.beganNanos),
+                        PAUSE_MAX.toNanos());
                 giveUp(now, "this node has no space for it");
+                if (now.hasSize && failures > 1) owner.ranOutOfSpace();
             }
             case StorageDamagedException ours -> {
                 // The sender is not at fault: the data was damaged on this node.
@@ -403,7 +436,8 @@ public final class SnapshotFetch {
         if (now != null && now.from.equals(peer) && now.awaitsPart()) repeatRequests(now);
     }
 
-    public void close() {
+    @Override
+    public void close(Outcome outcome) {
         if (current != null) discard(current);
     }
 }

@@ -1,5 +1,10 @@
 package org.bellwether.node.snapshots;
 
+import org.bellwether.machine.keyspace.RowTotals;
+import java.util.function.Supplier;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.node.background.TableReader;
+import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +40,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each row is read once, in order. So this node notices if its own tables are damaged, and says so
 /// instead of sending the last slice.
-public final class SnapshotSource {
+public final class SnapshotSource implements TableReader {
     private static final Logger log = LoggerFactory.getLogger(SnapshotSource.class);
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
     /// Limits the delay of one slice, however low the rate is: the receiver gives up on a silent
@@ -48,6 +53,7 @@ public final class SnapshotSource {
     private final Loop loop;
     private final BackgroundThread background;
     private final NodeContext context;
+    private final Supplier<@Nullable RowTotals> liveRows;
     private final MaintenanceConfig config;
     private final int silentTicksMax;
 
@@ -59,6 +65,7 @@ public final class SnapshotSource {
     /// readers have met may be in a part of the files that a snapshot does not need.
     private int damagedTransfers;
     private long damagedNanos;
+    private boolean wasDeclined;
 
     /// The transfer to one peer.
     private final class OutgoingTransfer {
@@ -96,19 +103,21 @@ public final class SnapshotSource {
             this.hold = new CatchUpHold(new LogMark(head.position().index(), bytesApplied),
                     config.keepBytesMax());
             this.usedNanos = startedNanos;
-            sent.add(new PeerMessage.SnapshotBegin(transfer, head));
+            sent.add(new PeerMessage.SnapshotBegin(transfer, head, bytesOf(head)));
         }
     }
 
+    /// @param liveRows begins to count the rows, and gives null until they are counted
     public SnapshotSource(SnapshotStorage storage, Loop loop, BackgroundThread background,
-            NodeContext context, MaintenanceConfig config, ClusterConfig cluster) {
+            NodeContext context, Supplier<@Nullable RowTotals> liveRows, MaintenanceConfig config,
+            ClusterConfig cluster) {
         this.storage = storage;
         this.loop = loop;
         this.background = background;
         this.context = context;
+        this.liveRows = liveRows;
         this.config = config;
         this.silentTicksMax = cluster.ticks(IDLE_MAX);
-
         this.nextSliceNanos = loop.nanoTime();
     }
 
@@ -166,6 +175,25 @@ public final class SnapshotSource {
         log.debug("sending a snapshot of {} keys at log position {} to {}", head.metadata().keys(),
                 head.position(), context.nameOf(from));
         context.send(from, sending.sent.getLast());
+    }
+
+    /// The files also hold rows that are deleted. Counting the live ones reads them all, so that
+    /// waits until a receiver is short of space.
+    private long bytesOf(SnapshotHead head) {
+        if (head.metadata().version() < RulesVersion.V10) return 0;
+        var rows = wasDeclined ? liveRows.get() : null;
+        return Math.max(1, Math.min(storage.space().copyBytes(),
+                rows == null ? Long.MAX_VALUE : rows.bytes()));
+    }
+
+    public void declined(NodeId from, long transfer) {
+        wasDeclined = true;
+        var _ = liveRows.get();
+        var sending = transfers.get(from);
+        if (sending == null || sending.transfer != transfer) return;
+        close(sending);
+        transfers.remove(from);
+        holds.remove(from);
     }
 
     /// The failure may have been a passing one of the disk, so the rest ends.
@@ -250,6 +278,7 @@ public final class SnapshotSource {
     }
 
     /// Cancels all transfers, because their views may show damage that is repaired by now.
+    @Override
     public void tablesReplaced() {
         damagedTransfers = 0;
         List.copyOf(transfers.values()).forEach(this::cancel);
@@ -335,7 +364,13 @@ public final class SnapshotSource {
         transfers.values().removeIf(sending -> sending.closed);
     }
 
-    public void close() {
+    @Override
+    public void close(Outcome outcome) {
+        tablesSuspected();
+    }
+
+    @Override
+    public void tablesSuspected() {
         transfers.values().forEach(SnapshotSource::close);
         transfers.clear();
     }

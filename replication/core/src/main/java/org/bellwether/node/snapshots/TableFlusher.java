@@ -1,5 +1,7 @@
 package org.bellwether.node.snapshots;
 
+import org.bellwether.node.background.TableReader;
+import org.bellwether.api.Outcome;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.bellwether.node.background.BackgroundThread;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Under load, the tables of a node with a slow disk are always ahead of its log. So a flush takes
 /// its view first, and lets the log catch up with that. It occupies no thread meanwhile, because
 /// scans and slow reads need the background thread.
-public final class TableFlusher {
+public final class TableFlusher implements TableReader {
     private static final Duration POLL = Duration.ofMillis(10);
 
     private final SnapshotStorage storage;
@@ -37,13 +39,18 @@ public final class TableFlusher {
     /// Flushes the current state. A flush that still waits fails with a [StorageBehindException],
     /// because its view may show tables that a snapshot has replaced.
     void flush(Runnable done, Consumer<Exception> failed) {
-        var earlier = waiting;
-        if (earlier != null) {
-            earlier.view.close();
-            earlier.failed.accept(new StorageBehindException("a later flush has taken over"));
-        }
+        cancel();
         waiting = new WaitingFlush(storage.view(), done, failed);
         startWhenSynced(waiting);
+    }
+
+    /// Fails the flush that waits for the log, if there is one.
+    public void cancel() {
+        var earlier = waiting;
+        if (earlier == null) return;
+        waiting = null;
+        earlier.view.close();
+        earlier.failed.accept(new StorageBehindException("the stored data may have been replaced"));
     }
 
     private void startWhenSynced(WaitingFlush flush) {
@@ -61,7 +68,8 @@ public final class TableFlusher {
         }, _ -> flush.done.run(), flush.failed);
     }
 
-    public void close() {
+    @Override
+    public void close(Outcome outcome) {
         if (waiting != null) waiting.view.close();
         waiting = null;
     }

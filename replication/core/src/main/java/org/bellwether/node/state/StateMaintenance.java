@@ -1,5 +1,8 @@
 package org.bellwether.node.state;
 
+import org.bellwether.node.room.RoomParts;
+import org.bellwether.node.room.DiskRoom;
+import org.bellwether.node.background.TableReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -77,53 +80,59 @@ public final class StateMaintenance {
     private final RangeScans rangeScans;
     private final Listings listings;
     private final FlushedKeys flushedKeys;
-    private final RowCensus census;
     private final Eviction eviction;
     private final NodeStatistics statistics;
     private final Machine machine;
-    private final TableFlusher flusher;
     private final TableRepair repair;
     private final PeerIntegrity integrity;
     private final ScrubTarget scrubTarget;
     private final Divergence divergence;
-    private final Consumer<SnapshotHead> installed;
+    private final DiskRoom room;
+    private final Owner owner;
+    /// A new reader of the tables joins this list.
+    private final List<TableReader> readers;
 
-    /// @param callers   ends the reads and writes that wait for the tables
-    /// @param installed told when a snapshot has replaced the tables
+    /// The rest of the node.
+    public interface Owner extends TableRepair.Owner {
+        void snapshotInstalled(SnapshotHead head);
+
+        /// A placeholder has replaced the tables.
+        void tablesDropped();
+    }
+
     public StateMaintenance(NodeSettings settings, Platform platform, LocalState state,
             Transport transport, LogWriter logWriter, UnsyncedEntries unsynced, RepairParts parts,
-            NodeContext context, EventLog events, TableRepair.Owner callers,
-            Consumer<SnapshotHead> installed) {
+            NodeContext context, EventLog events, Owner owner) {
         this.self = settings.self();
         this.storage = state.storage();
         this.machine = state.machine();
         this.transport = transport;
         this.context = context;
         this.events = events;
-        this.installed = installed;
+        this.owner = owner;
         var loop = platform.loop();
         var background = new BackgroundThread(platform.background(), loop, context);
         var urgent = new BackgroundThread(platform.urgent(), loop, context);
-        this.source = new SnapshotSource(storage, loop, background, context, settings.maintenance(),
-                settings.cluster());
+        var census = new RowCensus(state, background, loop);
+        this.source = new SnapshotSource(storage, loop, background, context, census::totals,
+                settings.maintenance(), settings.cluster());
         this.backups = new Backups(background, context);
         this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
         this.slowReads = new SlowReads(state, background, context, loop);
-        this.scans = new KeyScans(this::keyView, background, loop);
+        this.scans = new KeyScans(this::keyView, context::notReady, background, loop);
         this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
         this.rangeScans = new RangeScans(state, background, context, new RangeIndexer(
                 machine.rangeIndex(), this::keyView, background, loop, context.memory()));
         this.flushedKeys = new FlushedKeys(this::keyView, state.storage(), urgent, loop);
-        this.census = new RowCensus(state, background, loop);
         this.eviction = new Eviction(state, settings, context, census, flushedKeys, urgent, loop);
         this.statistics = new NodeStatistics(machine, context, census, this::keyView, background,
                 loop);
-        this.flusher = new TableFlusher(storage, background, loop, context);
+        var flusher = new TableFlusher(storage, background, loop, context);
         this.fetch = new SnapshotFetch(storage, loop, background, flusher, context,
                 new FetchOwner(),
                 platform.firstRequestId());
         this.repair = new TableRepair(self, loop, state, parts, background, context, events,
-                fetch, new RepairOwner(callers));
+                fetch, new RepairOwner());
         this.integrity = new PeerIntegrity(self, state.storage(), transport, context, repair);
         this.divergence = new Divergence(settings, loop, state, parts.quorum(), context, events,
                 repair);
@@ -134,6 +143,20 @@ public final class StateMaintenance {
         this.scrubTarget = new ScrubTarget(self, state.storage(), logWriter, checkpointer, repair,
                 context, events);
         this.committedLog = new CommittedLog(storage, logWriter, unsynced, context, checkpointer);
+        this.room = new DiskRoom(settings, platform, context, events,
+                new RoomParts(storage, logWriter,
+                        background, flusher, checkpointer, fetch, repair, integrity, divergence,
+                        this::tablesDropped));
+        this.readers = List.of(source, fetch, flusher, backups, comparisons, scans, slowReads,
+                rangeScans,
+                statistics, scrubTarget, divergence, room, TableReader.releasing(listings::close),
+                TableReader.releasing(census::close), TableReader.releasing(eviction::reset),
+                TableReader.releasing(flushedKeys::close));
+    }
+
+    private void tablesDropped() {
+        owner.tablesDropped();
+        readers.forEach(TableReader::tablesReplaced);
     }
 
     private KeyView keyView() {
@@ -146,32 +169,16 @@ public final class StateMaintenance {
     }
 
     private final class RepairOwner implements TableRepair.Owner {
-        private final TableRepair.Owner callers;
-
-        RepairOwner(TableRepair.Owner callers) {
-            this.callers = callers;
-        }
-
         @Override
         public void tablesSuspected() {
-            endBackgroundReads();
-            callers.tablesSuspected();
+            readers.forEach(TableReader::tablesSuspected);
+            owner.tablesSuspected();
         }
 
         @Override
         public void tablesReverted() {
-            endBackgroundReads();
-            callers.tablesReverted();
-        }
-
-        private void endBackgroundReads() {
-            source.close();
-            listings.close();
-            census.close();
-            eviction.reset();
-            rangeScans.tablesSuspected();
-            slowReads.tablesSuspected();
-            scans.failQueued(context.notReady());
+            readers.forEach(TableReader::tablesSuspected);
+            owner.tablesReverted();
         }
     }
 
@@ -184,18 +191,19 @@ public final class StateMaintenance {
         }
 
         @Override
+        public boolean admits(long bytes) {
+            return room.admits(bytes);
+        }
+
+        @Override
+        public void ranOutOfSpace() {
+            room.askForPermit();
+        }
+
+        @Override
         public void installed(SnapshotHead head) {
-            installed.accept(head);
-            scans.dropView();
-            census.close();
-            eviction.reset();
-            flushedKeys.close();
-            listings.close();
-            comparisons.applied();
-            source.tablesReplaced();
-            backups.tablesReplaced();
-            scrubTarget.tablesReplaced();
-            divergence.installed();
+            owner.snapshotInstalled(head);
+            readers.forEach(TableReader::tablesReplaced);
             var raft = context.raft();
             if (raft != null) repair.installed(raft);
         }
@@ -225,6 +233,10 @@ public final class StateMaintenance {
 
     public TableRepair repair() {
         return repair;
+    }
+
+    public DiskRoom room() {
+        return room;
     }
 
     public PeerIntegrity integrity() {
@@ -275,6 +287,7 @@ public final class StateMaintenance {
                 source.requested(from, request, checkpointer.bytesApplied());
             case PeerMessage.SnapshotBegin begin -> fetch.received(from, begin);
             case PeerMessage.SnapshotSlice slice -> fetch.received(from, slice);
+            case PeerMessage.SnapshotDeclined(long transfer) -> source.declined(from, transfer);
             case PeerMessage.SnapshotGone gone -> fetch.received(from, gone);
         }
     }
@@ -356,23 +369,13 @@ public final class StateMaintenance {
         repair.onHeartbeat(raft, nowNanos);
         divergence.onHeartbeat(raft, nowNanos);
         integrity.onHeartbeat(raft);
-        checkpointer.onHeartbeat(raft, fetch.isUnderWay(), repair.holdsLog(), nowNanos);
+        room.onHeartbeat(raft);
+        checkpointer.onHeartbeat(raft, fetch.isUnderWay() || room.isDropping(), repair.holdsLog(),
+                nowNanos);
     }
 
     /// @param outcome for callers that wait
     public void close(Outcome outcome) {
-        source.close();
-        fetch.close();
-        flusher.close();
-        backups.close();
-        comparisons.close();
-        scans.close(outcome);
-        census.close();
-        eviction.reset();
-        statistics.close();
-        flushedKeys.close();
-        slowReads.close(outcome);
-        rangeScans.close(outcome);
-        listings.close();
+        readers.forEach(reader -> reader.close(outcome));
     }
 }

@@ -91,11 +91,12 @@ public final class ClusterTime {
                 : new Stamp(now.elapsedMillis(), wallClocks.ownMillis());
     }
 
-    public void received(Raft raft, NodeId from, PeerMessage.OfNodes message) {
-        if (from.equals(raft.leader()) && message instanceof PeerMessage.StatusBroadcast status
+    /// Only a leader sends a status, and that may arrive before Raft knows the leader.
+    public void received(Raft raft, PeerMessage.OfNodes message) {
+        if (message instanceof PeerMessage.StatusBroadcast status && status.term() >= raft.term()
                 && status.elapsedMillis() > 0) {
             clock.heard(status.elapsedMillis(), loop.nanoTime());
-            knownTerm = raft.term();
+            knownTerm = status.term();
             hasSharedTime = true;
             downtimeMillis = 0;
         }

@@ -123,6 +123,7 @@ final class LeaderWrites implements WriteRole {
 
     private void appendBatch() {
         boolean hasRoom = context.logHasRoom() && storage.hasRoom();
+        if (!hasRoom && parts.cluster().expectsSuccessor(raft)) return;
         var reserve = hasRoom ? null : new ReservedSpace(context);
         if (reserve != null) {
             reserve.filter(inbox, write -> maker instanceof WriteExecutor executor

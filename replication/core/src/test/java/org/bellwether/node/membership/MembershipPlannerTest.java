@@ -1,5 +1,9 @@
 package org.bellwether.node.membership;
 
+import org.bellwether.api.ClusterView.Trouble;
+import org.bellwether.api.ClusterView.Peer;
+import java.util.HashSet;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -46,6 +50,7 @@ class MembershipPlannerTest {
     private static final NodeId C = id(3);
     private static final NodeId D = id(4);
 
+    private final Set<NodeId> full = new HashSet<>();
     private MembershipPlanner planner = new MembershipPlanner(A, CONFIG, new VoterRules());
     private final List<NodeId> alive = new ArrayList<>();
     private Membership membership = membership(A, B, C);
@@ -89,10 +94,17 @@ class MembershipPlannerTest {
             assertTrue(planner.isHeard(raft, peer));
     }
 
+    private List<Peer> peers() {
+        return raft.membership().members().stream()
+                .map(member -> new Peer(member, 0, 0, 0, Duration.ZERO, Duration.ZERO, null,
+                        full.contains(member.id()) ? Set.of(Trouble.DISK_FULL) : Set.of()))
+                .toList();
+    }
+
     private void run(int ticks) {
         for (int i = 1; i <= ticks; i++) {
             tick();
-            if (i % HEARTBEAT == 0) planner.onHeartbeat(raft);
+            if (i % HEARTBEAT == 0) planner.onHeartbeat(raft, peers());
         }
     }
 
@@ -211,6 +223,38 @@ class MembershipPlannerTest {
 
     private static List<String> names(Membership membership) {
         return membership.members().stream().map(Member::name).toList();
+    }
+
+    @Test
+    void aFullVoterIsNoPartOfTheRemainingQuorum_unlessTheQuorumIsFullAlready() {
+        lead(membership(A, B, C));
+        full.add(C);
+        assertEquals(Safety.UNABLE, safetyOf(membership.without(B)));
+        assertEquals(Safety.SAFE, safetyOf(membership.without(C)));
+        full.add(B);
+        assertEquals(Safety.SAFE, safetyOf(membership.without(B)));
+    }
+
+    private Safety safetyOf(Membership next) {
+        assertEquals(Safety.CHECKING, planner.safety(raft, next));
+        run(HEARTBEAT);
+        return planner.safety(raft, next);
+    }
+
+    @Test
+    void spareLearnerWithSpaceTakesTheVoteOfANodeThatStaysFull() {
+        lead(inZones());
+        full.addAll(List.of(B, D));
+        run(STEADY);
+        assertNull(plan());
+        full.clear();
+        run(HEARTBEAT);
+        full.add(B);
+        run(STEADY / 2);
+        assertNull(plan());
+        run(STEADY / 2);
+        settle();
+        assertEquals(List.of(A, C, D), raft.membership().voters());
     }
 
     @Test

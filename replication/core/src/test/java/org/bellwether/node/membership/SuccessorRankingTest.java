@@ -46,6 +46,7 @@ class SuccessorRankingTest {
         if (flaws.contains(Flaw.STANDBY)) duty = Duty.STANDBY;
         return new Prospect(new NodeId(new UUID(1, number)), contact, tables,
                 flaws.contains(Flaw.BEHIND), fitness, flaws.contains(Flaw.THROTTLED), hasReported,
+                hasReported,
                 duty, flaws.contains(Flaw.SHORTER_LOG) ? 6 : 7);
     }
 
@@ -126,7 +127,7 @@ class SuccessorRankingTest {
             tolerated.addAll(switch (demand) {
                 case PLAUSIBLE_TABLES -> Set.of(Flaw.DOUBTFUL, Flaw.BEHIND, Flaw.TROUBLED,
                         Flaw.THROTTLED, Flaw.STANDBY, Flaw.UNPROVEN);
-                case SOUND_TABLES -> EnumSet.range(Flaw.BEHIND, Flaw.UNPROVEN);
+                case SOUND_TABLES, HEADROOM -> EnumSet.range(Flaw.BEHIND, Flaw.UNPROVEN);
                 case FIT -> Set.of(Flaw.THROTTLED, Flaw.UNPROVEN);
                 case PROVEN -> Set.of(Flaw.THROTTLED);
                 case UNTHROTTLED -> Set.of(Flaw.UNPROVEN);
@@ -142,6 +143,7 @@ class SuccessorRankingTest {
     void onlyALeaderWithoutUsableTablesDoesNotWaitForAReport() {
         var unreported = voter(1, Set.of(), false);
         assertFalse(Demand.FIT.isMetBy(unreported));
+        assertFalse(Demand.HEADROOM.isMetBy(unreported));
         assertTrue(Demand.SOUND_TABLES.isMetBy(unreported));
     }
 }

@@ -113,7 +113,7 @@ final class CheckpointerTest extends PartContext {
     private Checkpointer newCheckpointer(MemoryStorage tables, SegmentedLog log) {
         var config = MaintenanceConfig.DEFAULT.withKeep(0, Duration.ZERO);
         var background = new BackgroundThread(Runnable::run, loop, this);
-        var source = new SnapshotSource(tables, loop, background, this, config,
+        var source = new SnapshotSource(tables, loop, background, this, () -> null, config,
                 ClusterConfig.DEFAULT);
         return new Checkpointer(tables, new LogWriter(log, diskTasks::add, loop, this::fail),
                 new TableFlusher(tables, background, loop, this), this, source, config, loop.nanos);

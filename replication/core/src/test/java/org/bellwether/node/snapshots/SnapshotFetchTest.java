@@ -39,6 +39,7 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
     private static final NodeId OTHER = new NodeId(new UUID(7, 3));
     private static final Entry MEMBERSHIP = new Membership(new ClusterId(new UUID(1, 2)), List.of(
             member(SELF, 1), member(SENDER, 2), member(OTHER, 3))).bootstrapEntry();
+    private static final long BYTES = 1_000;
     private static final SnapshotHead HEAD = new SnapshotHead(1, MEMBERSHIP,
             CommitMetadata.NONE.withAppliedIndex(50));
 
@@ -53,6 +54,8 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
     private final BackgroundThread thread = new BackgroundThread(background::add, loop, this);
     private final SnapshotFetch fetch = new SnapshotFetch(tables, loop, thread,
             new TableFlusher(tables, thread, loop, this), this, this, 100);
+
+    private long freeBytes = BYTES;
 
     private static Member member(NodeId id, int port) {
         return new Member(id, "n" + port, true, new Address("m", port), new Address("m", 9 + port));
@@ -76,6 +79,14 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
     public boolean mayRevertTo(long applied) {
         return true;
     }
+
+    @Override
+    public boolean admits(long bytes) {
+        return bytes <= freeBytes;
+    }
+
+    @Override
+    public void ranOutOfSpace() {}
 
     @Override
     public void installed(SnapshotHead head) {}
@@ -112,7 +123,8 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
         fetch.begin(SENDER);
         var from = requestedFrom.getLast();
         fetch.received(from, new SnapshotBegin(transfer(), new SnapshotHead(1, MEMBERSHIP,
-                new CommitMetadata(50, new Revision(9), 1, Stamp.NONE, new TableChecksum(3, 4)))));
+                new CommitMetadata(50, new Revision(9), 1, Stamp.NONE, new TableChecksum(3, 4))),
+                BYTES));
         runBackground();
         fetch.received(from, new SnapshotSlice(transfer(), 1, true, new byte[0]));
         runBackground();
@@ -145,6 +157,22 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
     }
 
     @Test
+    void snapshotThatCannotFitIsDeclinedBeforeItsFirstRow() {
+        freeBytes = BYTES - 1;
+        fetch.begin(SENDER);
+        fetch.received(SENDER, new SnapshotBegin(transfer(), HEAD, BYTES));
+        runBackground();
+        assertEquals(List.of(new PeerMessage.SnapshotDeclined(transfer())), otherMessages);
+        fetch.begin(SENDER);
+        assertEquals(List.of(0), requests.stream().map(SnapshotRequest::part).toList());
+
+        freeBytes = BYTES;
+        pass(Duration.ofSeconds(3));
+        fetchSnapshot();
+        assertEquals(50, raft().appliedIndex());
+    }
+
+    @Test
     void silentSenderIsGivenUp() {
         fetch.begin(SENDER);
         pass(Duration.ofSeconds(15));
@@ -157,7 +185,7 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
     @Test
     void delayOnThisNodeDoesNotCountAsSilence() {
         fetch.begin(SENDER);
-        fetch.received(SENDER, new SnapshotBegin(transfer(), HEAD));
+        fetch.received(SENDER, new SnapshotBegin(transfer(), HEAD, BYTES));
         pass(Duration.ofSeconds(60));
         assertTrue(fetch.isUnderWay(), "only this node is slow");
         assertTrue(requests.size() >= 5, "repeated requests keep the transfer open");
@@ -192,7 +220,7 @@ class SnapshotFetchTest extends PartContext implements SnapshotFetch.Owner {
     private void fetchSnapshot() {
         fetch.begin(SENDER);
         var from = requestedFrom.getLast();
-        fetch.received(from, new SnapshotBegin(transfer(), HEAD));
+        fetch.received(from, new SnapshotBegin(transfer(), HEAD, BYTES));
         runBackground();
         fetch.received(from, new SnapshotSlice(transfer(), 1, true, new byte[0]));
         runBackground();

@@ -44,7 +44,7 @@ final class SnapshotSourceTest extends PartContext {
         var tables = new MemoryStorage();
         tables.commit(List.of(), CommitMetadata.NONE.withAppliedIndex(1));
         source = new SnapshotSource(tables, loop, new BackgroundThread(Runnable::run, loop, this),
-                this, MaintenanceConfig.DEFAULT, ClusterConfig.DEFAULT);
+                this, () -> null, MaintenanceConfig.DEFAULT, ClusterConfig.DEFAULT);
         source.requested(RECEIVER.id(), new PeerMessage.SnapshotRequest(1, 0), 0);
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.node.snapshots;
 
+import org.bellwether.api.Outcome;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -108,7 +109,7 @@ final class TableFlusherTest extends PartContext {
 
     @Test
     void closeEndsTheWait() {
-        flusher.close();
+        flusher.close(new Outcome.Unknown("closed"));
         syncThrough(1);
         assertEquals(0, tables.durableIndex());
     }

@@ -20,6 +20,8 @@ final class CompactionPace {
     /// Little space is less than this number of memtables, besides the space for merges. That is more than the files
     /// which RocksDB normally collects.
     private static final long MEMTABLES = 12;
+    /// As many memtables as can be accepted, but not flushed yet.
+    private static final long FLUSHED_MEMTABLES = 4;
     private static final long STEPS_PER_DISK = 32;
     private static final long FILES_PER_STEP = 4;
     /// A merge may exceed its step by some files.
@@ -36,8 +38,9 @@ final class CompactionPace {
     private final RocksDB db;
     private final File folder;
     private final boolean compacts;
+    private volatile boolean hasBadBlock;
     private final long memtableBytes;
-    /// 0 until RocksDB has accepted the options.
+    /// 0 while RocksDB starts no merge.
     private long stepBytes;
     private volatile boolean hasLittleSpace;
     private boolean mergesAtOnce;
@@ -50,11 +53,22 @@ final class CompactionPace {
     private volatile boolean isMergingNewFiles;
     private volatile long lackingSinceNanos;
 
-    CompactionPace(RocksDB db, Path folder, RocksConfig config) {
+    CompactionPace(RocksDB db, Path folder, RocksConfig config, boolean hasBadBlock) {
         this.db = db;
         this.folder = folder.toFile();
         this.compacts = config.compacts();
+        this.hasBadBlock = hasBadBlock;
         this.memtableBytes = config.memtableBytes();
+    }
+
+    boolean merges() {
+        return compacts && !hasBadBlock;
+    }
+
+    /// Ends the merges for good, from the next [#adapt] on. RocksDB accepts no write after a merge
+    /// has met a bad block.
+    void stopMerges() {
+        hasBadBlock = true;
     }
 
     /// Returns the size of all files with rows, as of the last check.
@@ -108,6 +122,10 @@ final class CompactionPace {
         if (!compacts) return;
         checkedNanos = System.nanoTime();
         long free = folder.getUsableSpace();
+        if (hasBadBlock) {
+            goOnWithoutMerges(free);
+            return;
+        }
         try {
             fileBytes = db.getLongProperty("rocksdb.live-sst-files-size");
             long step = step(fileBytes + free);
@@ -128,6 +146,22 @@ final class CompactionPace {
             if (step != stepBytes || hasLittleSpace != mergesAtOnce) setOptions(step);
         } catch (RocksDBException later) {
             // RocksDB also writes the options to a file. The next call tries again.
+        }
+    }
+
+    /// Only the flushes need space then.
+    private void goOnWithoutMerges(long free) {
+        if (!lacksSpace) lackingSinceNanos = checkedNanos;
+        lacksSpace = free < FLUSHED_MEMTABLES * memtableBytes;
+        isShortOfSpace = free < 2 * FLUSHED_MEMTABLES * memtableBytes;
+        isMergingNewFiles = false;
+        if (stepBytes == 0) return;
+        try {
+            db.setOptions(
+                    MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
+            stepBytes = 0;
+        } catch (RocksDBException later) {
+            // The next call tries again.
         }
     }
 

@@ -80,7 +80,7 @@ final class Database {
     private ExpirySearch dates;
 
     /// @param fresh whether to create the database; otherwise it must exist
-    record Place(long number, Path path, boolean fresh) {}
+    record Place(long number, Path path, boolean fresh, boolean hasBadBlock) {}
 
     /// @param closed called when the last reference was released and the files are closed
     Database(Place place, RocksConfig config, Options options, BacklogThread drain,
@@ -108,8 +108,8 @@ final class Database {
             var kept = opened.get(Rows.originKey());
             if (kept != null) this.origin = Bytes.wrap(kept);
             this.db = opened;
-            this.health = new DatabaseHealth(opened, config, writing);
-            this.pace = new CompactionPace(opened, place.path(), config);
+            this.pace = new CompactionPace(opened, place.path(), config, place.hasBadBlock());
+            this.health = new DatabaseHealth(opened, config, writing, pace::merges);
             this.reclaimer = new SpaceReclaimer(this, pace, config, log);
             pace.adapt();
             this.durations = ExpirySearch.forDurations(opened, backlog);
@@ -174,9 +174,32 @@ final class Database {
         return backlog.bytes() + (long) backlog.frozenCount() * RowRecords.CHUNK_BYTES_MAX;
     }
 
-    /// [CompactionPace#fileBytes]
+    boolean merges() {
+        return pace.merges();
+    }
+
+    /// [CompactionPace#stopMerges]
+    void stopMerges() {
+        pace.stopMerges();
+        scheduleDrain();
+    }
+
+    /// Returns the size of the files with rows.
     long fileBytes() {
-        return pace.fileBytes();
+        return property("rocksdb.live-sst-files-size");
+    }
+
+    /// Returns the size of the rows that are in no file yet.
+    long unflushedBytes() {
+        return backlog.bytes() + property("rocksdb.cur-size-all-mem-tables");
+    }
+
+    private long property(String name) {
+        try {
+            return db.getLongProperty(name);
+        } catch (RocksDBException failed) {
+            throw RocksFailures.translate("cannot read the storage engine's statistics", failed);
+        }
     }
 
     /// [Backlog#findBuffer]
@@ -478,9 +501,9 @@ final class Database {
     /// The caller holds a reference.
     RocksStatistics statistics() {
         try {
-            return new RocksStatistics(db.getLongProperty("rocksdb.cur-size-all-mem-tables"),
-                    db.getLongProperty("rocksdb.block-cache-usage"),
-                    db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"),
+            return new RocksStatistics(property("rocksdb.cur-size-all-mem-tables"),
+                    property("rocksdb.block-cache-usage"),
+                    property("rocksdb.estimate-pending-compaction-bytes"),
                     Long.parseLong(db.getProperty("rocksdb.num-files-at-level0")));
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read the storage engine's statistics", failed);

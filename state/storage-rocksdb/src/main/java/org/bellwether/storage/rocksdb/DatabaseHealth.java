@@ -1,5 +1,7 @@
 package org.bellwether.storage.rocksdb;
 
+import java.util.function.BooleanSupplier;
+import org.bellwether.storage.TableDamage.Severity;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageDamagedException;
@@ -23,6 +25,7 @@ final class DatabaseHealth {
     private final RocksDB db;
     private final RocksConfig config;
     private final WriteOptions writing;
+    private final BooleanSupplier merges;
     /// Bytes written since the last check.
     private long bytesSinceCheck;
     private long errorsSeen;
@@ -33,10 +36,11 @@ final class DatabaseHealth {
     private volatile boolean closedForWrites;
     private volatile @Nullable StorageException broken;
 
-    DatabaseHealth(RocksDB db, RocksConfig config, WriteOptions writing) {
+    DatabaseHealth(RocksDB db, RocksConfig config, WriteOptions writing, BooleanSupplier merges) {
         this.db = db;
         this.config = config;
         this.writing = writing;
+        this.merges = merges;
     }
 
     /// After a failure, all calls fail.
@@ -44,8 +48,8 @@ final class DatabaseHealth {
         var why = broken;
         if (why == null) return;
         var told = "the storage engine has failed: " + why.getMessage();
-        throw why instanceof StorageDamagedException
-                ? new StorageDamagedException(told, why)
+        throw why instanceof StorageDamagedException damaged
+                ? new StorageDamagedException(told, why, damaged.afterRestart().severity())
                 : new StorageException(told, why);
     }
 
@@ -83,7 +87,7 @@ final class DatabaseHealth {
             long errors = db.getLongProperty("rocksdb.background-errors");
             if (errors != errorsSeen) hasBackgroundError = true;
             errorsSeen = errors;
-            behind = isFlushBehind() || config.compacts() && isCompactionBehind();
+            behind = isFlushBehind() || merges.getAsBoolean() && isCompactionBehind();
         } catch (RocksDBException failed) {
             throw failed("cannot check the state of the storage engine", failed);
         }
@@ -128,6 +132,12 @@ final class DatabaseHealth {
                 if (RocksFailures.isQuotaExceeded(why)) closedForWrites = true;
             }
             case StorageBehindException _ -> behind = true;
+            // Only a merge reads rows for a write, and the next start stops the merges.
+            case StorageDamagedException _ -> {
+                told = new StorageDamagedException(String.valueOf(told.getMessage()), why,
+                        Severity.BAD_BLOCK);
+                broken = told;
+            }
             default -> broken = told;
         }
         return told;

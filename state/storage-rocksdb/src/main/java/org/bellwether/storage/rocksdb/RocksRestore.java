@@ -1,5 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
+import org.bellwether.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ final class RocksRestore implements Restore {
     private boolean splitsLargeRows;
     private boolean finishing;
     private boolean finished;
+    private boolean isPlaceholder;
     private boolean ended;
 
     RocksRestore(RocksStorage owner, long number, Path folder, Options options) {
@@ -119,6 +121,24 @@ final class RocksRestore implements Restore {
             throw RocksFailures.translate("cannot clean up " + folder, failed);
         }
         finished = true;
+    }
+
+    /// Ends without rows, and keeps the mark of an unfinished state. A failure closes this.
+    synchronized RocksRestore asPlaceholder() {
+        try {
+            var _ = database();
+        } catch (StorageException failed) {
+            close();
+            throw failed;
+        }
+        finishing = true;
+        finished = true;
+        isPlaceholder = true;
+        return this;
+    }
+
+    synchronized boolean isPlaceholder() {
+        return isPlaceholder;
     }
 
     /// RocksDB does not verify the files that it takes over.

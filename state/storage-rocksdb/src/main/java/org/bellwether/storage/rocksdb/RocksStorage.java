@@ -1,5 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
+import org.bellwether.storage.TableSpace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -68,7 +69,9 @@ public final class RocksStorage implements Storage {
     private final @Nullable TableDamage damageAtStart;
     /// The states beside a placeholder. Only used by the thread that flushes.
     private final List<Long> damagedStates = new ArrayList<>();
-    private long damagedBytes;
+    private volatile long damagedBytes;
+    /// Whether the current state has one. Only a state that is created anew does not inherit it.
+    private volatile boolean hasBadBlock;
     /// The state that must never become the current one; 0 if there is none.
     private volatile long placeholderNumber;
     private volatile Database database;
@@ -114,7 +117,7 @@ public final class RocksStorage implements Storage {
     private RocksStorage(TablesFolder folder, RocksConfig config, Tuning tuning,
             @Nullable TableDamage damage) {
         this.damageAtStart = damage;
-
+        this.hasBadBlock = damage != null && damage.allowsServing();
         this.folder = folder;
         this.config = config;
         this.tuning = tuning;
@@ -133,10 +136,10 @@ public final class RocksStorage implements Storage {
                 folder.removeLeftovers();
             } else {
                 damagedStates.addAll(folder.removeUnfinished());
-                damagedBytes = damagedStates.stream().mapToLong(folder::bytesOf).max().orElse(0);
-                placeholderNumber = folder.createUnfinished();
+                damagedBytes = damagedStates.stream().mapToLong(folder::bytesOf).sum();
+                placeholderNumber = withReserve(folder::createUnfinished);
             }
-            opened = openActive();
+            opened = withReserve(this::openActive);
             this.database = opened;
             folder.reserve();
         } catch (StorageException refused) {
@@ -148,16 +151,17 @@ public final class RocksStorage implements Storage {
         if (database.metadata().equals(CommitMetadata.NONE)) rows.onTablesEmptied();
     }
 
-    private Database openActive() {
+    /// Gives the reserved space to a step that fails without it.
+    private <T> T withReserve(Supplier<T> step) {
         try {
-            return tryOpenActive();
+            return step.get();
         } catch (StorageFullException full) {
             if (!folder.releaseReserve()) throw full;
-            return tryOpenActive();
+            return step.get();
         }
     }
 
-    private Database tryOpenActive() {
+    private Database openActive() {
         if (placeholderNumber != 0) return open(placeholderNumber, true);
         long active = folder.active();
         return active == 0 ? open(folder.nextNumber(), true) : open(active, false);
@@ -167,7 +171,8 @@ public final class RocksStorage implements Storage {
     Database open(long number, boolean fresh) {
         references.acquire("the storage");
         try {
-            return new Database(new Database.Place(number, folder.state(number), fresh),
+            return new Database(
+                    new Database.Place(number, folder.state(number), fresh, hasBadBlock && !fresh),
                     config, tuning.options(), drain, slowDiskDetector, log, references::release);
         } catch (StorageException failed) {
             references.release();
@@ -328,6 +333,12 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
+    public void avoidBadBlocks() {
+        hasBadBlock = true;
+        database.stopMerges();
+    }
+
+    @Override
     public void noteDamage(TableDamage damage) {
         DamageNote.write(currentState(), damage);
     }
@@ -394,8 +405,9 @@ public final class RocksStorage implements Storage {
     @Override
     public void reclaimSpace() {
         requireOpen();
-        if (config.compacts() && !database.isClosedForWrites())
-            database.reclaimer.poll(System.nanoTime());
+        if (!database.merges())
+            database.reclaimer.cancel();
+        else if (!database.isClosedForWrites()) database.reclaimer.poll(System.nanoTime());
     }
 
     @Override
@@ -404,10 +416,33 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
-    public boolean hasRoomForCopy() {
-        return folder.path().toFile().getUsableSpace() > (database.number() == placeholderNumber
-                ? damagedBytes
-                : database.fileBytes());
+    public boolean isDiskFull() {
+        return !hasRoom();
+    }
+
+    @Override
+    public TableSpace space() {
+        requireOpen();
+        long fileBytes = database.fileBytes();
+        return new TableSpace(fileBytes + database.unflushedBytes(), fileBytes + damagedBytes,
+                folder.path().toFile().getUsableSpace());
+    }
+
+    @Override
+    public Restore placeholder() {
+        return withReserve(() -> newRestore().asPlaceholder());
+    }
+
+    @Override
+    public boolean deleteFiles() {
+        requireOpen();
+        if (database.number() != placeholderNumber)
+            throw new IllegalStateException("this is no placeholder");
+        durable = 0;
+        folder.deactivate();
+        removeReplaced();
+        folder.markDropped();
+        return closing.isEmpty();
     }
 
     /// Returns what RocksDB reports about itself, or null if the storage is closed. It can be called on any thread, and may
@@ -475,6 +510,7 @@ public final class RocksStorage implements Storage {
     private void removeReplaced() {
         while (!damagedStates.isEmpty())
             folder.remove(damagedStates.removeLast());
+        damagedBytes = 0;
         for (var replaced = retired.peek(); replaced != null
                 && replaced.number() != folder.active(); replaced = retired.peek()) {
             if (!retired.remove(replaced)) return; // closed in the meantime
@@ -490,6 +526,10 @@ public final class RocksStorage implements Storage {
 
     @Override
     public Restore restore() {
+        return newRestore();
+    }
+
+    private RocksRestore newRestore() {
         requireOpen();
         references.acquire("the storage");
         long number = folder.nextNumber();
@@ -503,6 +543,8 @@ public final class RocksStorage implements Storage {
             throw new IllegalStateException("this restore belongs to another storage");
         }
         var installed = restored.take(this);
+        if (restored.isPlaceholder()) placeholderNumber = installed.number();
+        hasBadBlock = false;
         replaceBy(installed);
         log.installed(installed.metadata());
         durable = Math.min(durable, installed.writtenMetadata().appliedIndex());

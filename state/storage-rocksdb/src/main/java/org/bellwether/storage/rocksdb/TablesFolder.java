@@ -1,5 +1,7 @@
 package org.bellwether.storage.rocksdb;
 
+import org.bellwether.storage.DropMark;
+import org.bellwether.storage.StorageFullException;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.File;
@@ -171,11 +173,32 @@ final class TablesFolder implements AutoCloseable {
         try {
             disk.syncNames(); // The state must be durable under its name before the file names it.
             disk.replace(ACTIVE, file -> file.write(new ByteBuffer[]{content}, 0));
+            if (number != 0) DropMark.delete(disk);
         } catch (IOException failed) {
             throw RocksFailures.translate("cannot write " + folder.resolve(ACTIVE), failed);
         }
         active = number;
         isActiveCorrupt = false;
+    }
+
+    /// Makes the empty state the current one, so that all others can be deleted.
+    synchronized void deactivate() {
+        try {
+            activate(0);
+        } catch (StorageFullException full) {
+            // The next start then misses the state, and also runs on a placeholder.
+            active = 0;
+        }
+    }
+
+    /// Called once the other states are deleted, which has freed the space for this.
+    synchronized void markDropped() {
+        deactivate();
+        try {
+            DropMark.write(disk);
+        } catch (IOException failed) {
+            throw RocksFailures.translate("cannot write " + folder.resolve(DropMark.NAME), failed);
+        }
     }
 
     /// Returns why the file `active` is corrupt on the disk, or null. On any thread.

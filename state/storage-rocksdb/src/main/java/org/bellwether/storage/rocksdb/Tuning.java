@@ -114,6 +114,8 @@ final class Tuning implements AutoCloseable {
         // Only `flush` promises durability, and closing must not wait.
         options.setAvoidFlushDuringShutdown(true);
         options.setSkipStatsUpdateOnDbOpen(true);
+        // On ext4, an allocation that fails keeps what it got: the space reserved for a start.
+        options.setManifestPreallocationSize(0);
         options.setStatsDumpPeriodSec(0).setStatsPersistPeriodSec(0);
         options.setInfoLogLevel(InfoLogLevel.WARN_LEVEL).setMaxLogFileSize(INFO_LOG_BYTES_MAX)
                 .setKeepLogFileNum(INFO_LOGS_MAX);

@@ -1,5 +1,9 @@
 package org.bellwether.storage.rocksdb;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.bellwether.storage.TableDamage.Severity;
+import org.bellwether.storage.TableDamage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -37,6 +41,8 @@ import org.rocksdb.RocksDBException;
 /// were the next ones.
 class TableDamageTest {
     private static final int ROWS = 2_000;
+    /// Far more than RocksDB leaves unmerged.
+    private static final int FILES_TO_MERGE = 60;
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -69,7 +75,7 @@ class TableDamageTest {
                 }
             });
             var path = folder.resolve("state-%020d".formatted(1));
-            database = new Database(new Database.Place(1, path, false), KilledWriter.small(),
+            database = new Database(new Database.Place(1, path, false, false), KilledWriter.small(),
                     tuning.options(), drain,
                     new SlowDiskDetector(RocksConfig.DEFAULT.slowReadThreshold()),
                     new SyncedLog(), tuning::close);
@@ -186,6 +192,41 @@ class TableDamageTest {
             tables.commit(row(ROWS, 1_000 + ROWS));
             assertThrows(StorageException.class,
                     () -> tables.database.expiredKeys(1_000 + ROWS, ROWS + 1));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noMergeMeetsAKnownBadBlock(boolean wasKnownAtStart) throws Exception {
+        make(Versioned.NEVER);
+        flip(valueOf(ROWS / 2));
+        var damage = new TableDamage(Severity.BAD_BLOCK, "a read has failed");
+        try (var storage = RocksStorage.open(folder, KilledWriter.small(),
+                wasKnownAtStart ? damage : null)) {
+            if (!wasKnownAtStart) storage.avoidBadBlocks();
+            overwriteEnds(storage, FILES_TO_MERGE);
+            assertEquals(1 + FILES_TO_MERGE, storage.durableIndex());
+        }
+    }
+
+    @Test
+    void mergeThatFindsABadBlockLeavesTablesThatCanServe() throws Exception {
+        make(Versioned.NEVER);
+        flip(valueOf(ROWS / 2));
+        try (var storage = open()) {
+            var failure = assertThrows(StorageDamagedException.class,
+                    () -> overwriteEnds(storage, 100 * FILES_TO_MERGE));
+            assertTrue(failure.afterRestart().allowsServing());
+        }
+    }
+
+    /// Each new file overlaps the first, and no write reads the bad block.
+    private static void overwriteEnds(RocksStorage storage, int files) {
+        for (int index = 2; index <= 1 + files; index++) {
+            TestCommits.commit(storage,
+                    List.of(row(0, Versioned.NEVER), row(ROWS - 1, Versioned.NEVER)), index,
+                    new Revision(index));
+            BatchReplay.flush(storage);
         }
     }
 

@@ -1,0 +1,20 @@
+package org.bellwether.simulation;
+
+import java.util.List;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/// A full disk needs no operator.
+class DiskScenariosTest {
+    static final List<Scenario> SCENARIOS = List.of(FullDiskScenarios.FULL_LEADER,
+            FullDiskScenarios.EQUAL_DISKS, FullDiskScenarios.LAST_INTACT_TABLES,
+            DiskScenarios.MINORITY_FILLS, DiskScenarios.ALL_FILL,
+            DiskScenarios.OLD_TABLES_IN_THE_WAY);
+
+    @ParameterizedTest
+    @FieldSource("SCENARIOS")
+    void clusterGoesOn(Scenario scenario) {
+        ScenarioRuns.assertRealCodePasses(scenario);
+    }
+}
