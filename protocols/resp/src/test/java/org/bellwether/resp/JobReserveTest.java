@@ -112,12 +112,15 @@ class JobReserveTest {
     @Test
     void aProcessOfDramatiqThatPollsMayEnqueue() {
         var heartbeat = "redis.call('zadd', 'dramatiq:__heartbeats__', 1, ARGV[1]) ";
+        var poll = heartbeat + "redis.call('lpop', 'dramatiq:idle') return 0";
         var enqueue = heartbeat + "return redis.call('rpush', 'dramatiq:default', 'id')";
         fill();
-        assertFalse(isRefused("EVAL", heartbeat + "redis.call('lpop', 'dramatiq:idle') return 0",
-                "0", "worker"));
+        assertFalse(isRefused("EVAL", poll, "0", "worker"));
         assertFalse(isRefused("EVAL", enqueue, "0", "worker"));
         assertTrue(isRefused("EVAL", enqueue, "0", "producer"));
+        spend(0, 9);
+        Await.eagerly("the end of its share", () -> isRefused("EVAL", enqueue, "0", "worker"));
+        assertFalse(isRefused("EVAL", poll, "0", "worker"));
     }
 
     @Test

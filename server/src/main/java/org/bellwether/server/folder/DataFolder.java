@@ -1,8 +1,5 @@
 package org.bellwether.server.folder;
 
-import static java.nio.file.StandardOpenOption.WRITE;
-import static java.nio.file.StandardOpenOption.CREATE;
-import java.nio.channels.FileChannel;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -111,13 +108,12 @@ public final class DataFolder {
         }
     }
 
-    /// Writes the ID of this process, once it has locked the folder. It overwrites the old one, which
-    /// needs no free space.
-    static void writePid(Path dir) throws StartException {
-        try (var file = FileChannel.open(dir.resolve(PID), CREATE, WRITE)) {
-            file.truncate(file.write(ISO_8859_1.encode(ProcessHandle.current().pid() + "\n")));
+    /// Writes the ID of this process, once it has locked the folder. A full disk does not stop the start.
+    static void writePid(Path dir) {
+        try {
+            Files.writeString(dir.resolve(PID), ProcessHandle.current().pid() + "\n");
         } catch (IOException broken) {
-            throw new StartException("cannot write " + dir.resolve(PID) + ": " + broken, broken);
+            log.warn("cannot write {}: {}", dir.resolve(PID), broken.getMessage());
         }
     }
 

@@ -66,6 +66,8 @@ final class TableFile {
             bytes = 0;
             disk.syncNames();
             DropMark.write(disk);
+        } catch (Disk.DiskFullException full) {
+            throw new StorageFullException("no space to delete the stored data", full);
         } catch (IOException failed) {
             throw new StorageException("cannot delete the stored data: " + failed.getMessage(),
                     failed);

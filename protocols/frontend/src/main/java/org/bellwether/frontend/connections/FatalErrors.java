@@ -28,8 +28,9 @@ public final class FatalErrors extends ThreadGroup {
 
     @Override
     public void uncaughtException(Thread thread, Throwable cause) {
-        super.uncaughtException(thread, cause);
+        // Logging needs memory, which may be what is lacking.
         if (isFatal(cause)) report(cause);
+        super.uncaughtException(thread, cause);
     }
 
     public void report(Throwable cause) {
@@ -48,8 +49,8 @@ public final class FatalErrors extends ThreadGroup {
     /// Lets the fatal errors of all other threads in this process halt the node too.
     public void adoptAllThreads() {
         Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
-            log.error("thread {} has failed", thread.getName(), cause);
             if (isFatal(cause)) report(cause);
+            log.error("thread {} has failed", thread.getName(), cause);
         });
     }
 
@@ -66,8 +67,8 @@ public final class FatalErrors extends ThreadGroup {
             try {
                 task.run();
             } catch (RuntimeException | Error failure) {
-                log.error("a task has failed", failure);
                 escalate(failure);
+                log.error("a task has failed", failure);
             }
         };
     }

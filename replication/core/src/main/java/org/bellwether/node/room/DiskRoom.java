@@ -1,5 +1,6 @@
 package org.bellwether.node.room;
 
+import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.node.background.TableReader;
 import org.bellwether.api.Outcome;
 import java.time.Duration;
@@ -51,12 +52,18 @@ public final class DiskRoom implements TableReader {
     private boolean hasReportedShortage;
     /// Made before a request, because a slow disk needs longer for that than a permit lasts.
     private @Nullable Restore placeholder;
+    /// A placeholder on its way from the background thread.
+    private final AtomicReference<@Nullable Restore> unclaimed = new AtomicReference<>();
+    /// The tables for which the placeholder was made.
+    private @Nullable Tables unwanted;
     private boolean isMakingPlaceholder;
     private boolean isDroppingTables;
     private boolean awaitsViews;
 
     /// @param endNanos a permit that arrives later rests on old reports
     private record Request(long id, long endNanos) {}
+
+    private record Tables(TableState state, long appliedIndex) {}
 
     public DiskRoom(NodeSettings settings, Platform platform, NodeContext context, EventLog events,
             RoomParts parts) {
@@ -131,10 +138,14 @@ public final class DiskRoom implements TableReader {
     private void makePlaceholder() {
         if (isMakingPlaceholder) return;
         isMakingPlaceholder = true;
-        parts.background().build(parts.storage()::placeholder, made -> {
+        unwanted = tablesNow();
+        parts.background().build(() -> {
+            unclaimed.set(parts.storage().placeholder());
+            return true;
+        }, _ -> {
             isMakingPlaceholder = false;
-            placeholder = made;
-            askForPermit();
+            placeholder = unclaimed.getAndSet(null);
+            if (unwanted != null && !hasRecovered()) askForPermit();
         }, failure -> {
             isMakingPlaceholder = false;
             if (failure instanceof StorageFullException)
@@ -145,21 +156,32 @@ public final class DiskRoom implements TableReader {
         });
     }
 
+    private Tables tablesNow() {
+        return new Tables(parts.repair().tables(), parts.storage().appliedIndex());
+    }
+
+    /// Whether the node needs no snapshot after all.
+    private boolean hasRecovered() {
+        var now = tablesNow();
+        return now.state == TableState.INTACT && !now.equals(unwanted);
+    }
+
     private void withdraw() {
         request = null;
         var unused = placeholder;
-        if (unused == null) return;
+        if (unused == null && !isMakingPlaceholder) return;
         placeholder = null;
+        unwanted = null;
         parts.background().build(() -> {
-            unused.close();
+            var made = unused == null ? unclaimed.getAndSet(null) : unused;
+            if (made != null) made.close();
             return false;
         }, _ -> {}, context::fail);
     }
 
     @Override
     public void close(Outcome outcome) {
-        if (placeholder != null) placeholder.close();
-        placeholder = null;
+        withdraw();
     }
 
     private boolean mayDrop() {
@@ -180,7 +202,7 @@ public final class DiskRoom implements TableReader {
 
     public void onHeartbeat(Raft raft) {
         permits.onHeartbeat(raft);
-        if (!isShort() && !isOpen(request)) withdraw();
+        if (placeholder != null && hasRecovered()) withdraw();
     }
 
     public void received(Raft raft, NodeId from, PeerMessage.OfDrops message) {
@@ -190,6 +212,7 @@ public final class DiskRoom implements TableReader {
             case TablesReport report -> permits.reported(raft, from, report);
             case DropPermit(long id, long index) -> {
                 if (request != null && request.id == id && isOpen(request) && mayDrop()
+                        && (placeholder == null || !hasRecovered())
                         && !raft.leads())
                     drop(index);
             }
@@ -221,7 +244,15 @@ public final class DiskRoom implements TableReader {
         parts.background().build(parts.storage()::deleteFiles, areGone -> {
             done.run();
             if (!areGone) deleteFilesLater();
-        }, context::fail);
+        }, failure -> {
+            if (!(failure instanceof StorageFullException)) {
+                context.fail(failure);
+                return;
+            }
+            // The files may still be there, so the log must stay.
+            isDroppingTables = false;
+            deleteFilesLater();
+        });
     }
 
     private void deleteFilesLater() {

@@ -93,7 +93,8 @@ public final class ClusterTime {
 
     /// Only a leader sends a status, and that may arrive before Raft knows the leader.
     public void received(Raft raft, PeerMessage.OfNodes message) {
-        if (message instanceof PeerMessage.StatusBroadcast status && status.term() >= raft.term()
+        if (message instanceof PeerMessage.StatusBroadcast status
+                && status.term() >= Math.max(raft.term(), knownTerm)
                 && status.elapsedMillis() > 0) {
             clock.heard(status.elapsedMillis(), loop.nanoTime());
             knownTerm = status.term();

@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.jobs.JobPayloads;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -110,7 +111,10 @@ final class JobReserve {
 
     /// Whether a write may add data during the shortage.
     boolean admits(WorkerSigns write, long entryBytes) {
-        return write.isOfWorker(takenIds::contains) && grownBytes < 2 * shareBytes
+        // A worker's process may also enqueue new jobs, which must not take the second share.
+        return write.isOfWorker(
+                id -> takenIds.contains(id) && (grownBytes < shareBytes || id != write.processId()))
+                && grownBytes < 2 * shareBytes
                 && parts.context().logHasRoomFor(entryBytes + DELETES_BYTES);
     }
 
@@ -119,6 +123,8 @@ final class JobReserve {
     /// @param hasRoom see [SpaceCheck#hasRoom]
     void onRefused(WorkerSigns write, boolean hasRoom) {
         if (write.hasTaken()) return;
+        // Dramatiq keeps its jobs until they are done.
+        if (write.processId() != JobPayloads.NO_ID) return;
         // The shortage can begin while a slow write runs.
         if (write.inspectsSteps() ? write.isOfWorker(takenIds::contains) : isShort || !hasRoom)
             onWorkerRefused();

@@ -89,6 +89,11 @@ public final class WorkerSigns {
         return isOfWorker || storedIds.stream().anyMatch(isTaken);
     }
 
+    /// Returns the ID of the process of Dramatiq that has sent the write, or [JobPayloads#NO_ID].
+    public long processId() {
+        return processId;
+    }
+
     /// Whether the write adds to a collection, as a scheduler with unknown jobs would.
     public boolean addsElements() {
         return addsElements;

@@ -430,7 +430,12 @@ public final class RocksStorage implements Storage {
 
     @Override
     public Restore placeholder() {
-        return withReserve(() -> newRestore().asPlaceholder());
+        try {
+            return withReserve(() -> newRestore().asPlaceholder());
+        } catch (StorageFullException full) {
+            folder.reserve();
+            throw full;
+        }
     }
 
     @Override
