@@ -95,7 +95,7 @@ class OtherSourcesTest {
             importer.signal("KILL");
             redis.pexpire("session", 600_000);
             redis.incr("session");
-            Await.until("the old deadline", () -> node.pttl("session") == 0);
+            Await.until("the old deadline", () -> node.pttl("session") == 1);
             assertEquals("1", node.get("session"));
 
             cluster.follow(source.url());
