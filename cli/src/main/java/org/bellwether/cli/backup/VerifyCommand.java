@@ -153,6 +153,10 @@ public final class VerifyCommand implements Runnable {
             Map<String, String> unreachable) {
         var members = new ArrayList<Row>();
         for (var member : listed) {
+            if (member.awaitsSpace()) {
+                unreachable.put(member.name(), "it is far behind, and its disk is full");
+                continue;
+            }
             try {
                 client(member, clients).ask(Call.get("/v1/cluster"));
                 members.add(member);

@@ -34,7 +34,12 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
             String peer, String resp, String etcd,
             long applied, long lag, long lagBytes, long lagMillis, long heardMillis,
             @Nullable CatchUp catchUp, List<String> troubles, String zone, boolean preferredLeader,
-            boolean standby) {}
+            boolean standby) {
+        /// Whether the node is far behind, and cannot catch up.
+        public boolean awaitsSpace() {
+            return catchUp != null && troubles.contains("disk_full");
+        }
+    }
 
     /// The progress of a node that is far behind.
     ///

@@ -82,7 +82,9 @@ public final class StatusCommand implements Runnable {
         printNames("standbys", status, Row::standby);
         for (var row : status.members()) {
             // The leader does not see a repair from another node.
-            if (row.catchUp() != null && !corrupt.contains(row.name()))
+            if (row.awaitsSpace())
+                System.out.println(row.name() + " catches up once it has disk space");
+            else if (row.catchUp() != null && !corrupt.contains(row.name()))
                 System.out.println(row.name() + " is catching up: " + row.catchUp());
         }
         if (NodeJson.object(answer).get("backup") instanceof Map<?, ?> backup) {

@@ -1,5 +1,6 @@
 package org.bellwether.server.offline;
 
+import org.bellwether.storage.DropMark;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -171,7 +172,11 @@ public final class FolderCheck {
     /// Tables and log can be undamaged and still not belong together. A start refuses them then.
     private void compareWithLog(Found tables) {
         if (!findings.isEmpty() || !belongToThisCluster(tables)) return;
-        if (tables.applied() < log.base()) {
+        if (tables.applied() < log.base()
+                && Files.exists(dir.resolve(Tables.FOLDER).resolve(DropMark.NAME))) {
+            findings.add("tables/: " + DropMark.DAMAGE.reason()
+                    + ". Start it, and it gets a new copy");
+        } else if (tables.applied() < log.base()) {
             findings.add("tables/: it contains the log up to entry " + tables.applied()
                     + ", but the log begins at " + (log.base() + 1));
         } else if (tables.applied() > log.last() && !isRestartedBy(tables)) {

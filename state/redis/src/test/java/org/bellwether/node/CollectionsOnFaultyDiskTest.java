@@ -129,8 +129,10 @@ class CollectionsOnFaultyDiskTest {
     }
 
     private void assertRefusedForSpace(Command command) {
-        assertEquals(new Outcome.Refused(new Refusal.StorageFull("the leader has no space for more"
-                + " data, on its disk or in memory; deletes and reads still work")),
+        assertEquals(
+                new Outcome.Refused(
+                        new Refusal.StorageFull("the leader or a majority has no space for more"
+                                + " data, on disk or in memory; deletes and reads still work")),
                 write(command));
     }
 

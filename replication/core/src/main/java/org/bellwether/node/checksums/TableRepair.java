@@ -338,8 +338,11 @@ public final class TableRepair {
                     : 1;
             repairedNanos = nowNanos;
         }
+        // A drop is no sign of a faulty disk.
+        boolean wasFaulty = damage != null || difference != null;
         forgetFaults();
         moveTo(SOUND);
+        if (!wasFaulty) return;
         repaired("the data was replaced from a snapshot, and continues from entry "
                 + storage.appliedIndex());
     }

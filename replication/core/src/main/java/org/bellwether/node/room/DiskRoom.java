@@ -1,5 +1,7 @@
 package org.bellwether.node.room;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.node.background.TableReader;
 import org.bellwether.api.Outcome;
@@ -21,8 +23,6 @@ import org.bellwether.transport.PeerMessage.DropRequest;
 import org.bellwether.transport.PeerMessage.TablesQuery;
 import org.bellwether.transport.PeerMessage.TablesReport;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Decides whether a snapshot fits on this node's disk, and *drops* the tables if only they and the
 /// log are in its way (ADR 10).
@@ -105,7 +105,6 @@ public final class DiskRoom implements TableReader {
         var text = "this node needs %d MB of disk space for a snapshot, and has %d MB, or %d MB without its old data"
                 .formatted(Math.ceilDiv(neededBytes, 1 << 20), freeBytes >> 20,
                         reachableBytes >> 20);
-        log.warn("{}", text);
         events.add(Kind.SNAPSHOT_REFUSED, self, 0, text);
     }
 
@@ -270,7 +269,6 @@ public final class DiskRoom implements TableReader {
 
     private void reportDrop() {
         var text = "this node has deleted its old data, to make room for a snapshot";
-        log.warn("{}", text);
         events.add(Kind.NODE_TROUBLED, self, 0, text);
         parts.fetch().endPause();
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// the reserved part of the log.
 public final class ReservedSpace {
     static final Outcome NO_DATA = new Outcome.Refused(new Refusal.StorageFull(
-            "the leader has no space for more data, on its disk or in memory; deletes and reads"
+            "the leader or a majority has no space for more data, on disk or in memory; deletes and reads"
                     + " still work"));
     static final Outcome NO_LOG = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space left for the log; reads still work"));
