@@ -56,6 +56,8 @@ class VolumeMoveTest {
                     node.auth("secret");
                     assertEquals("a", node.get("session"));
                     assertSame(source, node);
+                    // Otherwise the node's first save might replace the files of the next step.
+                    node.save();
                     assertEquals(1, node.del("set"));
                     handBack(dir, format);
                     source.restart();
