@@ -37,6 +37,8 @@ class FullDisksTest {
     /// More than the two segments of 32 MiB that a node allocates ahead.
     private static final int MORE_THAN_PREPARED = 400;
     private static final int KEYS_WRITTEN_OVER = 40;
+    /// Leaves the headroom that a successor needs.
+    private static final int DISK_MEBIBYTES = 700;
 
     private final int port = Ports.row(6);
     private final List<BellProcess> nodes = new ArrayList<>();
@@ -75,7 +77,7 @@ class FullDisksTest {
         var args = new ArrayList<>(List.of("serve", "--dir", dir.resolve("node").toString(),
                 "--http", http(node).toString(), "--peer", "127.0.0.1:" + (port + 2 * node + 1)));
         args.addAll(List.of(how));
-        var process = BellProcess.startIn(disk.before(), args.toArray(String[]::new));
+        var process = BellProcess.startIn(disk.before(DISK_MEBIBYTES), args.toArray(String[]::new));
         nodes.add(process);
         process.awaitLine("serving");
     }
@@ -145,8 +147,10 @@ class FullDisksTest {
         int leader = leader();
         disk.fill(nodes.get(leader));
         int other = (leader + 1) % nodes.size();
-        for (int i = 0; i < MORE_THAN_PREPARED; i++)
-            assertTrue(put(other, "over" + i % KEYS_WRITTEN_OVER) < 300);
+        for (int i = 0; i < MORE_THAN_PREPARED; i++) {
+            int status = put(other, "over" + i % KEYS_WRITTEN_OVER);
+            assertTrue(status < 300, () -> "status " + status + "\n" + nodes.get(leader).text());
+        }
         assertNotEquals(leader, leader());
     }
 
