@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import java.time.Duration;
 import static org.bellwether.simulation.ScriptedCluster.KEY;
 import static org.bellwether.simulation.ScriptedCluster.VALUE;
 
@@ -33,6 +34,7 @@ final class DiskScenarios {
             .withClients(ClientKind.REGISTERS);
 
     private static final long PROGRESS_MAX = 30 * World.SECOND;
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
     /// More than the files that a log has prepared can take.
     private static final int WRITES = 100;
     private static final int BACKLOG_KEYS = 40;
@@ -60,12 +62,19 @@ final class DiskScenarios {
         int leader = cluster.awaitLeader();
         cluster.running().forEach(node -> fill(cluster, node));
         demand(cluster, "a write is rejected",
-                () -> isRejected(cluster.ask(leader, new Command.Put(KEY, VALUE))));
+                () -> isRejected(put(cluster, leader)));
         int first = cluster.chance.below(count);
         var freed = IntStream.range(0, cluster.chance.between(count / 2 + 1, count))
                 .mapToObj(i -> (first + i) % count).toList();
         freed.forEach(node -> cluster.node(node).disks().makeRoom());
         requireProgress(cluster, freed);
+    }
+
+    /// On a slow network, a write may wait for seconds behind the large ones of other clients.
+    private static Outcome put(ScriptedCluster cluster, int node) {
+        var outcome = cluster.send(node, new Command.Put(KEY, VALUE), WRITE_TIMEOUT);
+        cluster.expect("a write is answered", cluster.holdsWithin(PROGRESS_MAX, outcome::isDone));
+        return outcome.join();
     }
 
     static boolean isRejected(Outcome outcome) {
@@ -76,8 +85,7 @@ final class DiskScenarios {
         for (int i = 0; i < WRITES; i++) {
             int node = withSpace.get(i % withSpace.size());
             demand(cluster, "a write is applied",
-                    () -> cluster.ask(node,
-                            new Command.Put(KEY, VALUE)) instanceof Outcome.Applied);
+                    () -> put(cluster, node) instanceof Outcome.Applied);
         }
     }
 

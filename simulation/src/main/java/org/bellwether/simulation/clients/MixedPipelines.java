@@ -23,6 +23,7 @@ public final class MixedPipelines {
     private final Map<SimulatedNode, PipeliningClient> connections = new LinkedHashMap<>();
     private final List<PipeliningClient> unchecked = new ArrayList<>();
     private boolean isStopped;
+    private long lastCheckNanos;
 
     public MixedPipelines(World world, Chance chance,
             List<SimulatedNode> nodes, boolean hasShortPatience) {
@@ -46,14 +47,15 @@ public final class MixedPipelines {
     }
 
     public long lastReplyNanos() {
-        return connections.values().stream().mapToLong(PipeliningClient::lastReplyNanos).max()
-                .orElse(0);
+        return connections.values().stream().mapToLong(PipeliningClient::lastReplyNanos)
+                .reduce(lastCheckNanos, Math::max);
     }
 
     /// Checks the data of the interrupted connections, until each read has succeeded. Called at the
     /// end of a run, because a write with an unknown outcome may take effect late.
     public void checkStoredData() {
-        unchecked.removeIf(connection -> !connection.needsCheck());
+        if (unchecked.removeIf(connection -> !connection.needsCheck()))
+            lastCheckNanos = world.now();
         if (unchecked.isEmpty()) return;
         for (var leader : nodes.stream().filter(SimulatedNode::leads).toList())
             unchecked.forEach(connection -> leader.onLoop(connection::checkStoredData));

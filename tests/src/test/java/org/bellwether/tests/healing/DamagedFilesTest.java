@@ -302,5 +302,7 @@ class DamagedFilesTest {
     private void finish(QueueLoad load, StoredValues values) {
         load.expectNoLostJob();
         cluster.expectIntact(values);
+        for (var node : cluster.nodes)
+            assertEquals(1, FileKind.STATE.filesIn(node.dir).size(), node::text);
     }
 }

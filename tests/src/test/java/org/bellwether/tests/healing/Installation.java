@@ -1,7 +1,6 @@
 package org.bellwether.tests.healing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -191,10 +190,8 @@ final class Installation implements AutoCloseable {
                 dir.resolve("ca.pem").toString(), "--user", "admin", "--password-file",
                 dir.resolve("password").toString(), "--timeout", "60s");
         nodes.forEach(NodeService::stop);
-        for (var node : nodes) {
+        for (var node : nodes)
             Typed.run(Exit.OK, "check", "--dir", node.dir.toString());
-            assertEquals(1, FileKind.STATE.filesIn(node.dir).size(), node::text);
-        }
     }
 
     @Override
