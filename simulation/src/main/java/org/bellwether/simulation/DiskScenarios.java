@@ -82,7 +82,9 @@ final class DiskScenarios {
     }
 
     private static void requireProgress(ScriptedCluster cluster, List<Integer> withSpace) {
-        for (int i = 0; i < WRITES; i++) {
+        // On a slow network, all writes would leave a backlog for which the run has no time.
+        long end = cluster.world.now() + PROGRESS_MAX;
+        for (int i = 0; i < WRITES && cluster.world.now() < end; i++) {
             int node = withSpace.get(i % withSpace.size());
             demand(cluster, "a write is applied",
                     () -> put(cluster, node) instanceof Outcome.Applied);
