@@ -7,7 +7,7 @@ import org.bellwether.disk.Disk;
 /// An empty file that tells a start why the tables are missing. Without it, they count as corrupt.
 public final class DropMark {
     public static final String NAME = "dropped";
-    /// What a start finds after a drop.
+    /// The damage that a node reports at its start after a drop.
     public static final TableDamage DAMAGE = new TableDamage(TableDamage.Severity.UNUSABLE,
             "this node has deleted its outdated data for lack of space");
 

@@ -1,6 +1,6 @@
 package org.bellwether.storage;
 
-/// What the tables take on their disk, and what is left there. All are estimates.
+/// Estimates of the size of the tables, and of the free space on their disk.
 ///
 /// @param copyBytes what a snapshot of the tables needs at most
 /// @param fileBytes what deleting their files would free; for a placeholder, the files beside it
