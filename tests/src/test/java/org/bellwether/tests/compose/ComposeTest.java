@@ -27,6 +27,9 @@ class ComposeTest extends ComposeFixture {
     private static final String PROXY = "redis-proxy";
     private static final List<String> NODES = List.of("redis", "redis2", "redis3");
 
+    /// The number of jobs that wait through all steps, in thousands. Each has about a kilobyte.
+    private static final int BACKLOG = Integer.getInteger("bellwether.compose.backlog", 10);
+
     private final List<String> jobs = new ArrayList<>();
 
     /// The image has the machine's Redis, with the user and the directory of the official one.
@@ -44,8 +47,10 @@ class ComposeTest extends ComposeFixture {
         var oneNode = blocks(ONE_NODE, "yaml").getFirst();
         up(withImage(oneNode, REDIS));
         useQueue("redis");
+        var backlog = fillBacklog();
         up(oneNode);
         useQueue("imported");
+        assertEquals(backlog, readBacklog());
         shell.run(inline("docker compose exec"));
 
         shell.run(blocks(THREE_NODES, "sh").getFirst());
@@ -56,6 +61,7 @@ class ComposeTest extends ComposeFixture {
         loseVolumes("redis");
         awaitThreeVoters();
         useQueue("volume-lost");
+        assertEquals(backlog, readBacklog());
         upgrade();
 
         shell.run(blocks("Go back to one node", "sh").getFirst());
@@ -67,6 +73,7 @@ class ComposeTest extends ComposeFixture {
         assertContains(inline("You can start"), said);
         restore(withImage(oneNode, REDIS));
         useQueue("back");
+        assertEquals(backlog, readBacklog());
     }
 
     @Test
@@ -235,6 +242,29 @@ class ComposeTest extends ComposeFixture {
                 shell.await(APPLICATION + "zrange jobs 0 -1", _ -> true).lines().toList(), step);
         jobs.add(step + jobs.size());
         shell.await(APPLICATION + "zadd jobs " + jobs.size() + " " + jobs.getLast(), _ -> true);
+    }
+
+    /// Returns the same as [#readBacklog].
+    private String fillBacklog() {
+        shell.run(APPLICATION + "-r " + BACKLOG + " eval \"" + """
+                local first = redis.call('llen', KEYS[1])
+                for job = first, first + 999 do
+                    local text = ''
+                    for part = 1, 25 do text = text .. redis.sha1hex(job .. ':' .. part) end
+                    redis.call('rpush', KEYS[1], text)
+                end""" + "\" 1 backlog");
+        assertEquals(String.valueOf(1000 * BACKLOG), shell.run(APPLICATION + "llen backlog"));
+        return readBacklog();
+    }
+
+    /// Returns a digest of the jobs.
+    private String readBacklog() {
+        return shell.await(
+                """
+                        for first in $(seq 0 1000 %d); do echo "lrange backlog $first $((first + 999))"; done |
+                            %s | sha256sum"""
+                        .formatted(1000 * BACKLOG, APPLICATION.replace("--rm", "--rm -i")),
+                _ -> true);
     }
 
     private static String withImage(String composeFile, String image) {
