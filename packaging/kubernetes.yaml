@@ -198,6 +198,8 @@ spec:
               value: "$(POD_NAME)"
             - name: BELLWETHER_REJOIN
               value: "true"
+            - name: BELLWETHER_RESP_ALL_MASTERS
+              value: "true"
           ports:
             - {name: peer, containerPort: 7501}
             - {name: etcd, containerPort: 2379}

@@ -58,6 +58,8 @@ forceRollout: false
 options:
   # A stopping pod serves for this time, while Kubernetes takes it out of the Service.
   drain: 10s
+  # The Service leads to any pod, and some clients refuse one that calls itself a replica.
+  resp-all-masters: true
   # Accepts Redis clients without TLS. They still need a password.
   # resp-plain: true
   # Tells Sentinel clients the addresses of the pods without a password.

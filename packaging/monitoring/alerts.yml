@@ -1,4 +1,4 @@
-# Alerts for a Bellwether cluster whose nodes are scraped as the job "bellwether".
+# Alerts for Bellwether clusters, each of which is scraped as one job.
 # Each runbook is a paragraph of docs/monitoring.md that says what to do. The links lead to the manual of the installed package.
 groups:
   - name: bellwether
@@ -26,8 +26,17 @@ groups:
           summary: "nodes from before a recovery have dialed the node at {{ $labels.instance }}"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetheroldnodereturned
 
+      # A node that service discovery drops has no series, not even `up`.
+      - alert: BellwetherAllNodesGone
+        expr: group by (job) (last_over_time(bellwether_ready[1d])) unless group by (job) (bellwether_ready)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "no node of {{ $labels.job }} reports metrics"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherallnodesgone
+
       - alert: BellwetherNodeDown
-        expr: up{job="bellwether"} == 0
+        expr: up{job="bellwether"} == 0 or (up == 0 and on (job) last_over_time(bellwether_ready[1d]))
         for: 1m
         labels: {severity: critical}
         annotations:

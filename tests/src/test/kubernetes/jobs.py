@@ -79,6 +79,9 @@ def names():
     basic = "Basic " + base64.b64encode(f"app:{PASSWORD}".encode()).decode()
     for host in SERVICE, SERVICE + ".svc", HOST:
         ping("service", host)
+    for replica in connect().sentinel_slaves("mymaster"):
+        node = connect(replica["ip"], replica["port"])
+        assert node.info()["role"] == "master" and node.role()[0] in ("slave", b"slave"), replica
     ping("sentinel", *connect().sentinel_get_master_addr_by_name("mymaster"))
     for node in connect(port=6411).execute_command("CLUSTER", "SLOTS")[0][2:]:
         ping("cluster", *node)

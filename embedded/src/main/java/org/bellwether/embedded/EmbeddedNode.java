@@ -1,5 +1,9 @@
 package org.bellwether.embedded;
 
+import java.util.List;
+import java.util.Objects;
+import org.bellwether.api.Address;
+import org.bellwether.server.start.StartOptions.Mode;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
@@ -13,12 +17,13 @@ import org.bellwether.api.RemovedException;
 /// [#create], [#join] and [#start] return when the node runs. They do not wait for a leader; requests do, up to their
 /// timeout. An open node keeps the JVM alive.
 public sealed interface EmbeddedNode extends AutoCloseable permits RunningNode {
-    /// Creates a new cluster with this node as its only member.
+    /// Creates a new cluster with this node as its only member. It first listens for under a second: if a cluster has a
+    /// member of this name at its address, the node joins that cluster if it can, and otherwise does not start.
     ///
     /// @return the running node
     /// @throws NodeStartException if the folder holds a node already, or the node cannot start
     static EmbeddedNode create(NodeConfig config) throws NodeStartException {
-        return RunningNode.create(config);
+        return EmbeddedStart.run(config, Mode.NEW, List.of(), null);
     }
 
     /// Adds a new node to an existing cluster. It copies the data, and then gets a vote if the cluster needs one.
@@ -28,7 +33,8 @@ public sealed interface EmbeddedNode extends AutoCloseable permits RunningNode {
     /// @return the running node, which may still be copying data; [Consistency#LOCAL] reads can see old data until then
     /// @throws NodeStartException if the folder holds a node already, the cluster refuses the node, or it cannot start
     static EmbeddedNode join(NodeConfig config, KeyValueClient member) throws NodeStartException {
-        return RunningNode.join(config, member);
+        return EmbeddedStart.run(config, Mode.JOIN, List.of(),
+                Objects.requireNonNull(member, "member"));
     }
 
     /// Adds a new node to a cluster in other processes. Otherwise like [#join(NodeConfig, KeyValueClient)].
@@ -38,23 +44,24 @@ public sealed interface EmbeddedNode extends AutoCloseable permits RunningNode {
     /// @throws NodeStartException for the same reasons
     /// @throws IllegalArgumentException if the text is not an address
     static EmbeddedNode join(NodeConfig config, String http) throws NodeStartException {
-        return RunningNode.join(config, http);
+        return EmbeddedStart.run(config, Mode.JOIN, List.of(Address.parse(http)), null);
     }
 
-    /// Starts the node that the folder holds.
+    /// Starts the node that the folder holds. If its log is corrupt, it sets its data aside and joins as a new node,
+    /// provided that the other nodes have a quorum and HTTP ports.
     ///
     /// @return the running node
     /// @throws NodeStartException if the folder holds no node, or the node cannot start. A lost folder does not become a
     ///                            new cluster
     static EmbeddedNode start(NodeConfig config) throws NodeStartException {
-        return RunningNode.start(config);
+        return EmbeddedStart.run(config, Mode.RESUME, List.of(), null);
     }
 
     /// Whether the folder holds a node, which [#start] can start.
     ///
     /// @throws NodeStartException if the folder cannot be read, or another process or node uses it
     static boolean exists(NodeConfig config) throws NodeStartException {
-        return RunningNode.exists(config);
+        return EmbeddedStart.exists(config);
     }
 
     /// Returns a client that reads and writes through this node, whether it leads or not. Callbacks of its futures run

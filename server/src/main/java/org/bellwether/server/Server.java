@@ -1,5 +1,9 @@
 package org.bellwether.server;
 
+import org.bellwether.api.NodeView;
+import org.bellwether.server.folder.SecondClusterException;
+import org.bellwether.server.start.StartDecision;
+import org.bellwether.server.transport.Claim;
 import io.netty.channel.IoEventLoop;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -159,6 +163,8 @@ public final class Server implements AutoCloseable {
         this.store = node.store();
         transport.renewOpenLinksIf(() -> new PeerMessage.LinkRenewed()
                 .isKnownIn(folder.storage().metadata().version()));
+        var cluster = folder.cluster();
+        transport.onClaim(claim -> onClaim(claim, cluster));
         this.backups = new BackupService(store, store.committedLog(), loop);
         this.selfChecks = selfChecksOf(store, tls, frontEnds);
         this.scrub = new Scrub(node.scrubTarget(), folder, loop, config.maintenance().scrubEvery());
@@ -264,13 +270,7 @@ public final class Server implements AutoCloseable {
     /// @throws StartException if the node cannot start; nothing is left running
     public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt)
             throws StartException {
-        return start(config, onHalt, _ -> null);
-    }
-
-    /// Like [#start(ServerConfig, Consumer)], if the check accepts the cluster in the folder.
-    public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt,
-            FolderCluster.Check check) throws StartException {
-        return start(config, onHalt, check, _ -> {});
+        return start(NodeFolder.open(config), config, onHalt, _ -> {});
     }
 
     /// Work for the moment when the node takes part in its cluster, but has no client ports yet.
@@ -279,14 +279,11 @@ public final class Server implements AutoCloseable {
         void run(KeyValueClient store) throws IOException;
     }
 
-    /// Like [#start(ServerConfig, Consumer, FolderCluster.Check)], with a preparation.
-    public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt,
-            FolderCluster.Check check, Preparation preparation) throws StartException {
-        var folder = NodeFolder.open(config);
+    /// Like [#start(ServerConfig, Consumer)], with an open folder, which the server closes.
+    public static Server start(NodeFolder folder, ServerConfig config,
+            Consumer<? super Throwable> onHalt, Preparation preparation) throws StartException {
         Server server = null;
         try {
-            var refusal = check.refusalOf(folder.cluster());
-            if (refusal != null) throw new StartException(refusal);
             if (!isSecure(folder)) {
                 config.requireAllowed(folder.http());
                 config.requireAllowed(folder.peer());
@@ -328,6 +325,13 @@ public final class Server implements AutoCloseable {
     /// For a node that has the process to itself: an [Error] that ends any thread halts it.
     public void adoptAllThreads() {
         loops.adoptAllThreads();
+    }
+
+    /// @param atStart the cluster when the node started
+    private void onClaim(Claim claim, FolderCluster atStart) {
+        if (store.cluster().members().size() == 1 && StartDecision.yieldsTo(claim, atStart,
+                folder.self().name(), System.currentTimeMillis()))
+            node.halt(new SecondClusterException(folder.dir(), claim));
     }
 
     private void haltAfter(Throwable error) {
@@ -553,6 +557,15 @@ public final class Server implements AutoCloseable {
     /// Whether this process has ever caught up with a leader. Called on the loop.
     public boolean hasCaughtUp() {
         return store.node().staleness() != null;
+    }
+
+    /// Returns the state of this node; null once it is closed. Called off the loop.
+    public @Nullable NodeView view() {
+        try {
+            return CompletableFuture.supplyAsync(store::node, loop).join();
+        } catch (RejectedExecutionException closed) {
+            return null;
+        }
     }
 
     /// The entry that the membership has, or soon will have, for this node.

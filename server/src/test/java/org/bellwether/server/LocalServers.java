@@ -15,7 +15,6 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
-import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Assertions;
 
@@ -121,13 +120,12 @@ public final class LocalServers implements AutoCloseable {
     }
 
     public Server start(Founder node) throws StartException {
-        return start(node, _ -> {}, _ -> null);
+        return start(node, _ -> {});
     }
 
-    public Server start(Founder node, Consumer<Throwable> onHalt, FolderCluster.Check check)
-            throws StartException {
+    public Server start(Founder node, Consumer<Throwable> onHalt) throws StartException {
         var config = new ServerConfig(node.dir(), node.http(), node.peer(), false);
-        return closeLater(Server.start(config.withStorage(StorageKind.MEMORY), onHalt, check));
+        return closeLater(Server.start(config.withStorage(StorageKind.MEMORY), onHalt));
     }
 
     private Server closeLater(Server server) {

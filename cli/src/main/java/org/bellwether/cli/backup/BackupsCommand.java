@@ -185,8 +185,14 @@ public final class BackupsCommand implements Runnable {
             if (waiting.returnsAtOnce) return;
             var state = waiting.await(accepted);
             var problem = state.problem();
+            boolean isNewPlace = problem == null && !staysInPlace;
+            if (isNewPlace) problem = BackupsState.problemOfOtherNodes(client);
             if (problem != null && state.isActive() && earlier != null && worked)
                 throw goBack(earlier, problem, staysInPlace && keepsOtherwise(earlier, state));
+            if (problem != null && isNewPlace) {
+                BackupsState.of(client, Call.of("DELETE", PATH));
+                throw new Failure(Exit.UNAVAILABLE, problem + "\nno backups are scheduled");
+            }
             state.requireHealthy(Exit.NO);
         }
 

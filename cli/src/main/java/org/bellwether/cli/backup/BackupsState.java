@@ -1,5 +1,7 @@
 package org.bellwether.cli.backup;
 
+import org.bellwether.api.Address;
+import org.bellwether.cli.client.ClusterStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -60,6 +62,23 @@ record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
                         + uploadedUntil()
                         + ": a node runs an earlier version, or the uploader has not started");
         return this;
+    }
+
+    /// Returns why a node could not take over the uploads; null if all can that answer. Standbys
+    /// may be far away, so only `bell status` reports them.
+    static @Nullable String problemOfOtherNodes(NodeClient client) {
+        for (var node : ClusterStatus.of(client.ask(Call.get("/v1/cluster"))).members()) {
+            if (!node.up() || node.standby()) continue;
+            try {
+                var probed = NodeJson.object(client.only(Address.parse(node.http()))
+                        .ask(Call.of("POST", PATH + "/probe").asRepeatable()));
+                if (probed.get("error") instanceof String error)
+                    return node.name() + " could not take over the uploads: " + error;
+            } catch (Failure unreachable) {
+                // The node also checks that by itself, and `bell status` shows the result.
+            }
+        }
+        return null;
     }
 
     /// Waits until the full backup is checked, or has failed.

@@ -2,7 +2,7 @@ package org.bellwether.cli.backup;
 
 import java.nio.file.Path;
 import org.bellwether.cli.options.ImageVolumes;
-import org.bellwether.cli.terminal.Shell;
+import org.bellwether.text.Shell;
 import org.bellwether.server.folder.FolderOwner;
 
 /// Tells the operator how to start the node that a command has made.

@@ -45,7 +45,7 @@ public record Credentials(@Nullable ClientTls tls, List<String> authorizations,
     }
 
     private static List<String> asNode(String token) {
-        return List.of(basic(ClusterSecurity.NODE_USER, token.getBytes(UTF_8)));
+        return List.of(ClusterSecurity.nodeAuthorization(token));
     }
 
     /// @param passwords the spellings of the password, which are tried in turn

@@ -45,6 +45,8 @@ public final class NodeClient {
     private static final int TIMED_OUT = 408;
     /// The header with the name of the answering node; every answer of a node has it.
     public static final String NODE = "KV-Node";
+    /// Added to the error if a node's certificate is not trusted.
+    public static final String CA_ADVICE = "; --ca FILE names the cluster's ca.pem";
 
     private final List<Address> nodes;
     private final Duration timeout;
@@ -98,7 +100,11 @@ public final class NodeClient {
 
     /// Returns a client that shares the connections of this one, and asks only that node.
     public NodeClient only(Address node) {
-        return new NodeClient(List.of(node), timeout, http, hint);
+        return only(List.of(node));
+    }
+
+    public NodeClient only(List<Address> others) {
+        return new NodeClient(others, timeout, http, hint);
     }
 
     /// The answer of a node, or of another program at its address.
@@ -215,7 +221,7 @@ public final class NodeClient {
                     + " For an insecure cluster, use --node http://HOST:PORT without credentials";
         if (AuthenticatedHttp.isUntrusted(broken))
             return "cannot prove that it belongs to this cluster: " + broken.getMessage()
-                    + "; --ca FILE names the cluster's ca.pem";
+                    + CA_ADVICE;
         if (broken instanceof HttpConnectTimeoutException) return "cannot be reached in time";
         if (isUnreached(broken)) return "cannot be reached";
         if (broken instanceof HttpTimeoutException) return "did not answer in time";

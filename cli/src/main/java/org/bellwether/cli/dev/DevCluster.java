@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.bellwether.cli.dev.LeaderWatch.Sight;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.cli.terminal.Shell;
+import org.bellwether.text.Shell;
 import org.bellwether.cli.terminal.TextTable;
 import org.jspecify.annotations.Nullable;
 

@@ -40,11 +40,14 @@ public final class LocalNodes {
     static @Nullable LocalNode find(List<Address> wanted, Map<String, String> variables) {
         var dir = DataFolders.ofNode(variables);
         var usual = dir == null ? null : in(dir);
+        // The service hides its open files from other processes of its user.
+        if (usual == null && !variables.containsKey(DataFolders.VARIABLE))
+            usual = inFolderOfAnyProgram(DataFolders.SYSTEM);
         if (variables.containsKey(DataFolders.VARIABLE)
                 || usual != null && (wanted.isEmpty() || usual.hasPortOf(wanted)))
             return usual;
         var asked = wanted.isEmpty() ? List.of(Addresses.DEFAULT_HTTP) : wanted;
-        var running = foldersOfRunningNodes().map(LocalNodes::inFolderOfProcess)
+        var running = foldersOfRunningNodes().map(LocalNodes::inFolderOfAnyProgram)
                 .filter(node -> node != null && node.hasPortOf(asked)).toList();
         return running.stream().filter(node -> asked.contains(node.files().reachable())).findFirst()
                 .orElse(running.isEmpty() ? usual : running.getFirst());
@@ -63,7 +66,7 @@ public final class LocalNodes {
         }
     }
 
-    private static @Nullable LocalNode inFolderOfProcess(Path dir) {
+    private static @Nullable LocalNode inFolderOfAnyProgram(Path dir) {
         try {
             return in(dir);
         } catch (Failure ofAnotherProgram) {

@@ -18,6 +18,10 @@ public final class AdvertiseOptions {
             description = "Address to advertise to other nodes instead of --peer. Required when listening on 0.0.0.0.")
     private @Nullable Address peer;
 
+    public @Nullable Address http() {
+        return http;
+    }
+
     public boolean isGiven() { return http != null || peer != null; }
 
     /// @throws Failure if an address cannot be announced

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The folder of the node on this machine, unless another one is set.
 public final class DataFolders {
     public static final String VARIABLE = "BELLWETHER_DIR";
-    private static final Path SYSTEM = Path.of("/var/lib/bellwether");
+    /// Of root, and of the Debian service.
+    public static final Path SYSTEM = Path.of("/var/lib/bellwether");
 
     private DataFolders() {}
 

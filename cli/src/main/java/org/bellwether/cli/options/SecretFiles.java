@@ -49,8 +49,12 @@ public final class SecretFiles {
         return SavedText.value(text).isEmpty() ? null : ClusterSecret.decode(text);
     }
 
+    public boolean hasAuthority() {
+        return secret != null || caKeyFile != null;
+    }
+
     public boolean isGiven() {
-        return secret != null || caKeyFile != null || adminPasswordFile != null;
+        return hasAuthority() || adminPasswordFile != null;
     }
 
     /// Returns null if there is none.

@@ -18,7 +18,7 @@ import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.cli.terminal.Shell;
+import org.bellwether.text.Shell;
 import org.bellwether.disk.Folders;
 import org.bellwether.frontend.tls.Certificates;
 import org.bellwether.server.folder.AccessFiles;

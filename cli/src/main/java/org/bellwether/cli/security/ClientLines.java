@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.bellwether.api.Address;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeJson;
-import org.bellwether.cli.terminal.Shell;
+import org.bellwether.text.Shell;
 
 /// The lines that `bell connect` prints for users to paste into their programs.
 ///

@@ -49,7 +49,6 @@ final class BootstrapOptions {
             description = "With --restore-from: the encryption key of the backups (default: that of the schedule in --cluster-file).")
     private @Nullable Path restoreKeyFile;
 
-    private boolean isOfList;
     private Settings dropInSettings = DropInOption.SETTINGS;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private final DeclaredPasswords passwords = new DeclaredPasswords();
@@ -60,16 +59,12 @@ final class BootstrapOptions {
     }
 
     /// Turns `--bootstrap` on, for `--nodes`.
-    void enableForList() { isEnabled = true; isOfList = true; }
+    void enable() {
+        isEnabled = true;
+    }
 
-    /// Names the options that the operator has set in place of those that they imply.
-    String reword(String message) {
-        return isOfList
-                ? message.replace("in --join", "in the list of nodes")
-                        .replace("another list in the list", "another list")
-                        .replace("--ca FILE names the cluster's ca.pem",
-                                "all nodes need the same secret")
-                : message;
+    boolean restores() {
+        return restoreFrom != null;
     }
 
     boolean isEnabled() {

@@ -61,7 +61,7 @@ final class ClusterCreation {
 
     ClusterCreation(NewNode node) {
         this.config = node.config();
-        this.name = node.nameAsFirst();
+        this.name = node.start().nameAsFirst();
         this.authority = node.contacts().authority();
         this.password = node.contacts().adminPassword();
         this.declared = node.options().declaration();

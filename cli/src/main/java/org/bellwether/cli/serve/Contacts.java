@@ -1,7 +1,5 @@
 package org.bellwether.cli.serve;
 
-import org.bellwether.raft.Lineage;
-import org.bellwether.api.ClusterId;
 import java.time.Duration;
 import java.util.List;
 import org.bellwether.api.Address;
@@ -29,22 +27,8 @@ record Contacts(List<Address> nodes, Credentials credentials, @Nullable Authorit
         return isSecure() && authority == null;
     }
 
-    /// Returns a client that asks them in turn.
-    NodeClient client(Duration timeout) {
-        return new NodeClient(nodes, timeout, credentials);
-    }
-
     NodeClient clientOf(Address node, Duration timeout) {
         return new NodeClient(List.of(node), timeout, credentials);
-    }
-
-    /// Whether one of them serves this cluster, or one that a recovery has made from it.
-    boolean serve(ClusterId cluster) {
-        return nodes.stream()
-                .map(node -> OtherClusterWatch
-                        .clusterServedBy(clientOf(node, OtherClusterWatch.TIMEOUT)))
-                .anyMatch(served -> served != null
-                        && (served.equals(cluster) || Lineage.succeeds(served, cluster)));
     }
 
     /// Without the password.

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record Founding(NewNode node, UUID id) implements WaitingNode.FirstNode {
     @Override
     public String name() {
-        return node.nameAsFirst();
+        return node.start().nameAsFirst();
     }
 
     @Override
@@ -58,7 +58,7 @@ record Founding(NewNode node, UUID id) implements WaitingNode.FirstNode {
     private @Nullable InitResult refusalBecauseOf(Address address, BootstrapReply reply) {
         return switch (reply) {
             case BootstrapReply.NoReply(var detail) -> unavailable(
-                    "all nodes in --join must run, because one may belong to a cluster already: "
+                    "all listed nodes must run, because one may belong to a cluster already: "
                             + detail);
             case BootstrapReply.InCluster(var detail) ->
                 conflict("there is a cluster already, which this node joins by itself: " + detail);

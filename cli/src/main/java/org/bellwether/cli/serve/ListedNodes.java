@@ -53,7 +53,7 @@ final class ListedNodes {
                     reservedBy.isEmpty() ? null : UUID.fromString(reservedBy),
                     Boolean.TRUE.equals(state.get("has_data")));
         } catch (Failure | IllegalArgumentException unusable) {
-            return new BootstrapReply.NoReply(String.valueOf(unusable.getMessage()));
+            return new BootstrapReply.NoReply(NodeCallers.explain(unusable));
         }
     }
 }

@@ -1,5 +1,14 @@
 package org.bellwether.cli.serve;
 
+import java.util.stream.Collectors;
+import org.bellwether.api.Address;
+import org.bellwether.api.ClusterView;
+import org.bellwether.cli.client.HostNames;
+import org.bellwether.cli.options.NodeUrl;
+import org.bellwether.server.start.NodeCalls;
+import org.bellwether.server.start.PeerRequests;
+import org.bellwether.server.start.Proof;
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
@@ -14,6 +23,8 @@ final class NextStart {
     private final Supplier<List<String>> arguments;
     private List<String> parsedArguments = List.of();
     private ServeOptions parsed;
+    private @Nullable NodeCalls asMember;
+    private List<Authority> authoritiesOfCalls = List.of();
 
     /// @param arguments reads the configuration file again, and returns `serve` with all options
     NextStart(ServeOptions running, Supplier<List<String>> arguments) {
@@ -24,7 +35,12 @@ final class NextStart {
 
     void addChecksTo(Server server) {
         server.addSelfCheck(SelfCheck.RESTART, this::checkRestart);
-        server.addSelfCheck(SelfCheck.JOIN, () -> checkJoin(server.authorities()));
+        // With a list, the [SecretAdoption] has this check.
+        if (running.hasList()) return;
+        server.addSelfCheck(SelfCheck.JOIN, () -> {
+            checkJoin(server.authorities());
+            checkContacts(server.client(Runnable::run).cluster().join(), server.authorities());
+        });
     }
 
     void checkRestart() throws IOException {
@@ -44,6 +60,27 @@ final class NextStart {
         } catch (Failure refused) {
             throw new IOException(refused.getMessage(), refused);
         }
+    }
+
+    /// A contact that is no member may be a load balancer, so it is asked.
+    private void checkContacts(ClusterView cluster, List<Authority> authorities)
+            throws IOException {
+        var contacts = NodeUrl.addresses(lastValidOptions().join);
+        var members = cluster.members().stream().map(peer -> peer.member().http()).toList();
+        if (contacts.isEmpty() || HostNames.overlap(contacts, members)) return;
+        if (PeerRequests.ask(callsAsMember(authorities), contacts, Proof.OWN).stream()
+                .anyMatch(peer -> cluster.id().equals(peer.cluster())))
+            return;
+        throw new IOException("--join leads to no member of its cluster; set it to "
+                + members.stream().map(Address::toString).collect(Collectors.joining(",")));
+    }
+
+    /// A client has threads, so it is kept until the CA changes.
+    private synchronized NodeCalls callsAsMember(List<Authority> authorities) {
+        if (asMember == null || !authorities.equals(authoritiesOfCalls))
+            asMember = NodeCallers.ofMember(running.folder());
+        authoritiesOfCalls = authorities;
+        return asMember;
     }
 
     private synchronized ServeOptions lastValidOptions() {

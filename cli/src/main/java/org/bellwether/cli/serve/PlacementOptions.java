@@ -17,6 +17,10 @@ final class PlacementOptions {
             description = "Keep a copy of the data, but never vote or lead. For disaster recovery in another region.")
     private boolean standby;
 
+    boolean isStandby() {
+        return standby;
+    }
+
     /// @throws IllegalArgumentException if the options are invalid
     Placement placement() {
         if (standby && preferredLeader)

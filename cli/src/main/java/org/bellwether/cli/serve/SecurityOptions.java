@@ -1,5 +1,6 @@
 package org.bellwether.cli.serve;
 
+import org.bellwether.server.start.Proof;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.ProgressLine;
@@ -19,7 +20,7 @@ import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.cli.terminal.Shell;
+import org.bellwether.text.Shell;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.security.JoinToken;
 import org.bellwether.frontend.security.Secrets;
@@ -98,8 +99,9 @@ public final class SecurityOptions {
 
     /// Returns the CA of `--nodes`, which replaces a token that is still set.
     Authority requireSecret() {
+        var known = hasSecret ? secrets.authority() : null;
         hasSecret = true;
-        return secrets.requireAuthority(System.getenv());
+        return known == null ? secrets.requireAuthority(System.getenv()) : known;
     }
 
     SecretFiles secrets() {
@@ -109,6 +111,14 @@ public final class SecurityOptions {
     /// Whether `--new` creates a secure cluster.
     boolean createsSecureCluster() {
         return secrets.isGiven() || listen != null && !insecure;
+    }
+
+    /// Returns what [#contacts] would find, without reading a file.
+    Proof proof() {
+        if (!hasSecret && (tokenFile != null
+                || !SavedText.value(System.getenv().getOrDefault(TOKEN, "")).isBlank()))
+            return Proof.TOKEN;
+        return secrets.hasAuthority() ? Proof.CA_KEY : Proof.NONE;
     }
 
     /// Returns the nodes in `--join` with what a new node has to prove itself.

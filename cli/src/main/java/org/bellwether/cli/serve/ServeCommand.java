@@ -1,8 +1,11 @@
 package org.bellwether.cli.serve;
 
+import java.nio.file.Files;
+import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.folder.SecondClusterException;
+import org.bellwether.server.start.NodeStart;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -12,25 +15,18 @@ import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.Limits;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.RemovedException;
-import org.bellwether.api.SecurityRecord;
 import org.bellwether.cli.logging.NodeLog;
 import org.bellwether.cli.login.LocalNodes;
 import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.cli.options.Flags;
-import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.WholeNumbers;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.memory.MemoryBudget;
 import org.bellwether.server.Server;
-import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.HeapSizer;
-import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.DamagedFolder;
-import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.server.folder.FolderOwner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,9 +45,12 @@ public final class ServeCommand implements Runnable {
     ServeOptions options = new ServeOptions();
 
     private @Nullable NextStart nextStart;
-    /// Null without `--nodes`.
-    private @Nullable ListedStart listed;
+    /// Whether the next start of this node joins again after a removal.
+    private boolean mayReturn;
+    private volatile @Nullable Running running;
     private StartSteps steps = StartSteps.NONE;
+
+    private record Running(Server server, ServeStart start) {}
 
     /// @param arguments `serve` with all options
     /// @throws Failure if one is invalid
@@ -89,9 +88,16 @@ public final class ServeCommand implements Runnable {
         try {
             serve(log, output);
         } catch (StartException refused) {
+            if (refused.exposed() != null && !options.join.isEmpty()
+                    && !Files.exists(options.folder().resolve(DataFolder.LOG))) {
+                throw inLogFormat(log, new Failure(Exit.USAGE, refused.exposed() + " can be reached"
+                        + " by other machines, and this node has no token. For a secure cluster,"
+                        + " `bell invite` prints the command with which a node joins; for an open"
+                        + " one, --insecure allows the address"));
+            }
             throw inLogFormat(log,
                     new Failure(refused.getCause() instanceof RemovedException removed
-                            ? options.rejoining.exitCodeAfter(removed)
+                            ? exitCodeAfter(removed)
                             : Exit.USAGE, FailureReason.of(refused)));
         } catch (Failure failed) {
             throw inLogFormat(log, failed);
@@ -123,96 +129,38 @@ public final class ServeCommand implements Runnable {
     }
 
     private void serve(Logger log, NodeLog output) throws StartException {
-        options.checkCombination();
-        listed = options.findInList(log);
-        var dir = options.folder();
-        try (var owner = FolderOwner.keep(dir)) {
-            if (owner.user() != null) {
-                log.warn("{} belongs to user {}; run the node as that user. Files that root creates"
-                        + " go to that user only when the node stops", dir, owner.user());
-            }
-            DamagedFolder.finishSettingAside(dir);
-            var damaged = DamagedFolder.withoutLog(dir);
-            if (damaged == null) damaged = serveUnlessDamaged(log, output, owner);
-            if (damaged == null) return;
-            replace(damaged, log);
-            serve(log, output, owner);
-        }
-    }
-
-    /// Returns the damage that prevents the start, or null after the node has run.
-    private @Nullable DamagedFolder serveUnlessDamaged(Logger log, NodeLog output,
-            FolderOwner owner) throws StartException {
-        var dir = options.folder();
-        try {
-            options.rejoining.eraseIfRemoved(dir, () -> options.security.contacts(options.join),
-                    this::answerAsRemoved, log);
-            serve(log, output, owner);
-            return null;
-        } catch (StartException refused) {
-            var damaged = DamagedFolder.causing(dir, refused);
-            if (damaged == null) throw refused;
-            return damaged;
-        }
-    }
-
-    private void replace(DamagedFolder damaged, Logger log) throws StartException {
-        if (!options.rejoining.isEnabled()) throw damaged.refusal();
-        var contacts = options.security.contacts(options.join);
-        var addresses = options.addresses(true, contacts.isInvited());
-        var config = addresses.addToNewNode(options.config(addresses));
-        addresses.checkDistinct(config);
-        new Replacement(damaged, newNode(config, contacts), log).run();
-    }
-
-    private @Nullable WaitingNode answerAsRemoved() throws StartException {
-        if (listed == null) return null;
-        var config = options.config(options.addresses(false, false));
-        return listed.answerAsRemoved(newNode(config, options.security.contacts(options.join)));
-    }
-
-    private void serve(Logger log, NodeLog output, FolderOwner owner) throws StartException {
-        var dir = options.folder();
-        boolean isNew = (options.fresh || !options.join.isEmpty()) && !Bootstrap.isNode(dir);
-        // Members and replacements start despite a mistake, which may have reached all nodes.
-        if (isNew && options.fresh) options.bootstrap.declaration();
-        var contacts = isNew && !options.fresh ? options.security.contacts(options.join) : null;
-        var addresses = options.addresses(isNew, contacts != null && contacts.isInvited());
-        var config = steps.adjust(options.config(addresses));
+        var manager = ServiceManager.find();
+        var wanted = options.start(steps.securesSilently(), log);
+        mayReturn = wanted.mayReturn();
         var warning = heapWarning(MemoryBudget.ofProcess().heapBytes());
         if (warning != null) log.warn("{}", warning);
-        if (isNew) config = addresses.addToNewNode(config);
-        addresses.checkDistinct(config);
-        prepareFolder(config, contacts);
-        boolean joins = contacts != null && !Bootstrap.isNode(dir);
-        if (contacts != null && joins) {
-            new Joining(newNode(config, contacts), log).join();
-        } else if (isNew && !Bootstrap.isNode(dir)) {
-            createCluster(config);
+        try (var owner = FolderOwner.keep(wanted.dir());
+                var start = new ServeStart(options, wanted, steps, manager, why -> {
+                    if (idleAfter(why, log)) return;
+                    owner.close();
+                    halt(log, output, why);
+                })) {
+            if (owner.user() != null) {
+                log.warn("{} belongs to user {}; run the node as that user. Files that root creates"
+                        + " go to that user only when the node stops", wanted.dir(), owner.user());
+            }
+            var server = NodeStart.run(wanted, start);
+            takeOverProcess(server, start, owner, log, output);
+            manager.awaitServing(server);
+            awaitSignal();
         }
-        FolderCluster.Check check = steps::refusalOf;
-        if (!isNew) check = check.andThen(checkOfMember(dir, log));
-        SecretAdoption adoption = null;
-        if (listed != null) {
-            check = check.andThen(
-                    listed.check(newNode(config, options.security.contacts(options.join)), joins));
-            adoption = listed.adoption();
-            config = config.withSecurity(config.security().wanting(adoption.wantedFingerprint()));
-        }
+    }
 
-        var server = Server.start(config, why -> {
-            if (options.rejoining.idleAfter(why, this::answerAsRemoved, log)) return;
-            owner.close();
-            halt(log, output, why);
-        }, check, steps::beforeClients);
+    private void takeOverProcess(Server server, ServeStart start, FolderOwner owner, Logger log,
+            NodeLog output) {
         owner.ignoreSignals();
         server.adoptAllThreads();
-        if (addresses.host() != null) ListenHost.remember(dir, addresses.host());
+        var addresses = start.addresses();
+        if (addresses.host() != null) ListenHost.remember(options.folder(), addresses.host());
         options.bootstrap.watchClusterFile(server);
         HeapSizer.start();
         if (nextStart != null) nextStart.addChecksTo(server);
-        if (adoption != null) adoption.start(server);
-        options.rejoining.started(server);
+        running = new Running(server, start);
         var signals = StopSignals.install();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             log.info("stopping");
@@ -223,13 +171,7 @@ public final class ServeCommand implements Runnable {
             log.info("stopped");
             output.finish();
         }, "stop"));
-        announce(server, addresses, isNew);
-        awaitSignal();
-    }
-
-    private NewNode newNode(ServerConfig config, Contacts contacts) {
-        return new NewNode(config, options.name, contacts, options.bootstrap,
-                options.votersTarget(), options.dropIn.isGiven());
+        announce(server, addresses, start.isNewMember());
     }
 
     private void announce(Server server, ListenAddresses addresses, boolean isNew) {
@@ -240,41 +182,35 @@ public final class ServeCommand implements Runnable {
                 .formatted(self.name(), login.tls() == null ? "http" : "https",
                         describe(server.http(), self.http()), addresses.describeOptional(),
                         describe(server.peer(), self.peer()), dir, ProcessHandle.current().pid()));
-        if (isNew && !options.join.isEmpty()) {
+        if (isNew) {
             Thread.ofPlatform().daemon().name("join-progress")
                     .start(new JoinProgress(self.name(), server.http(), login));
         }
     }
 
-    private void prepareFolder(ServerConfig config, @Nullable Contacts contacts)
-            throws StartException {
-        steps.prepareFolder(!options.join.isEmpty() && (listed == null || listed.wasMember()),
-                cluster -> contacts != null && contacts.serve(cluster), other -> {
-                    createCluster(config.withDir(other));
-                    return config;
-                });
+    private int exitCodeAfter(RemovedException removed) {
+        return mayReturn && removed.successor() == null ? options.rejoining.exitCode : Exit.REMOVED;
     }
 
-    private FolderCluster.Check checkOfMember(Path dir, Logger log) {
-        var contacts = NodeUrl.addresses(options.join);
-        var check = new CopyCheck(dir, contacts, options.bootstrap.isEnabled());
-        if (contacts.isEmpty() || listed != null) return check;
-        return check.andThen(new JoinCheck(dir, contacts, options.hasToken(),
-                options.bootstrap.isEnabled(), log));
-    }
-
-    private void createCluster(ServerConfig config) throws StartException {
-        var node = options.name.isEmpty() ? "n1" : options.name;
-        int target = options.votersTarget();
-        var settings = options.bootstrap.firstSettings(options.dropIn.isGiven());
-        if (steps.securesSilently()) {
-            options.security.createSilently(config, node, target, settings);
-        } else if (options.security.createsSecureCluster()) {
-            System.out.println(options.security.createCluster(config, node, target, settings));
-        } else {
-            Bootstrap.createCluster(List.of(Bootstrap.firstNode(config, node)), target,
-                    SecurityRecord.NONE, settings);
-        }
+    /// Closes a node that has just been removed, and keeps its process if a restart would undo the
+    /// removal. A node that was removed before its start exits. Called on the loop.
+    ///
+    /// @return whether the process stays
+    private boolean idleAfter(Throwable why, Logger log) {
+        var node = running;
+        if (!mayReturn || node == null || !(why instanceof RemovedException removed)
+                || removed.successor() != null || !node.server().hasCaughtUp())
+            return false;
+        Thread.ofPlatform().daemon().name("removed").start(() -> {
+            node.server().close();
+            try {
+                node.start().answerAsRemoved(node.server().self().id());
+            } catch (StartException | Failure failed) {
+                log.warn("cannot answer the other nodes: {}", failed.getMessage());
+            }
+            log.info("this node was removed, and waits to be stopped; its next start joins again");
+        });
+        return true;
     }
 
     /// Returns a warning if the heap is too small for a node, or null.
@@ -307,12 +243,13 @@ public final class ServeCommand implements Runnable {
         } else {
             log.error("the node halted: {}",
                     why instanceof LostEntriesException || why instanceof DuplicateNodeException
-                            ? why.getMessage()
-                            : why.toString());
+                            || why instanceof SecondClusterException
+                                    ? why.getMessage()
+                                    : why.toString());
         }
         output.finish();
         Runtime.getRuntime().halt(why instanceof RemovedException removal
-                ? options.rejoining.exitCodeAfter(removal)
+                ? exitCodeAfter(removal)
                 : Exit.HALTED);
     }
 

@@ -1,5 +1,12 @@
 package org.bellwether.cli.serve;
 
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.bellwether.cli.client.HostNames;
+import org.bellwether.server.start.Proof;
+import org.bellwether.server.start.StartOptions;
+import org.bellwether.server.start.StartOptions.Place;
+import org.bellwether.server.start.StartOptions.Mode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -163,7 +170,7 @@ final class ServeOptions {
     private String respMasterName = "mymaster";
 
     @Option(names = "--resp-all-masters",
-            description = "Report role:master to Redis clients on every node, for clients that refuse to write to a replica. Clients that are given several addresses may refuse two masters.")
+            description = "Report role:master in INFO and HELLO on every node, for clients that refuse to write to a replica. ROLE, which Sentinel clients check, still tells the truth. Clients that are given several addresses may refuse two masters.")
     private boolean respAllMasters;
 
     @Option(names = "--resp-cluster-all-masters",
@@ -233,17 +240,44 @@ final class ServeOptions {
                     + " --advertise-peer; remove these options, or their variables");
         }
         join = listed;
-        bootstrap.enableForList();
-        rejoining.enable();
+        bootstrap.enable();
     }
 
-    /// Returns null without `--nodes`. Called before [#addresses].
-    @Nullable
-    ListedStart findInList(Logger log) {
-        if (nodes.isEmpty()) return null;
-        var secret = security.requireSecret();
-        list = NodeList.find(nodes, security.listen(), ListenHost.remembered(folder()), log);
-        return new ListedStart(folder(), list, secret, log);
+    /// Returns what the options ask for. With `--nodes`, it waits until DNS knows this node. Called
+    /// before the methods for addresses.
+    ///
+    /// @param isAlwaysSecure whether `--new` creates a secure cluster without any option for that
+    StartOptions start(boolean isAlwaysSecure, Logger log) {
+        checkCombination();
+        if (!nodes.isEmpty()) {
+            security.requireSecret();
+            list = NodeList.find(nodes, security.listen(), ListenHost.remembered(folder()), log);
+        }
+        var contacts = NodeUrl.addresses(join);
+        var proof = security.proof();
+        if (fresh && proof == Proof.NONE && (isAlwaysSecure || security.createsSecureCluster()))
+            proof = Proof.MISSING;
+        return new StartOptions(folder(), mode(), name, contacts, placeAmong(contacts), proof,
+                rejoining.isEnabled, bootstrap.restores());
+    }
+
+    private Mode mode() {
+        if (list != null) return Mode.LIST;
+        if (bootstrap.isEnabled()) return Mode.BOOTSTRAP;
+        if (fresh) return Mode.NEW;
+        return join.isEmpty() ? Mode.RESUME : Mode.JOIN;
+    }
+
+    private Place placeAmong(List<Address> contacts) {
+        if (!bootstrap.isEnabled()) return Place.UNLISTED;
+        var self = Stream.of(
+                list == null
+                        ? advertise.http()
+                        : new Address(list.self(), Addresses.DEFAULT_HTTP.port()),
+                addressesOfNewNode(false, false).http(), Addresses.DEFAULT_HTTP)
+                .filter(Objects::nonNull).findFirst().orElseThrow();
+        if (self.equals(contacts.getFirst()) && !placement.isStandby()) return Place.FIRST;
+        return HostNames.overlap(contacts, List.of(self)) ? Place.OTHER : Place.UNLISTED;
     }
 
     void checkCombination() {
@@ -256,16 +290,12 @@ final class ServeOptions {
             throw new Failure(Exit.USAGE, "--voters needs --new or --bootstrap;"
                     + " `bell voters N` changes the target of an existing cluster");
         }
-        rejoining.check(!join.isEmpty());
+        if (rejoining.isEnabled && join.isEmpty())
+            throw new Failure(Exit.USAGE, "--rejoin needs --join");
     }
 
-    /// A node that has joined needs no token, so its file may be gone.
-    boolean hasToken() {
-        try {
-            return security.contacts(join).isInvited();
-        } catch (Failure unreadable) {
-            return false;
-        }
+    boolean hasList() {
+        return list != null;
     }
 
     Path folder() {
@@ -285,21 +315,36 @@ final class ServeOptions {
         return join.isEmpty() ? 1 : votersTarget();
     }
 
-    /// Fills in the addresses that no option sets.
-    ///
+    /// Fills in the addresses that no option sets. The membership has those for HTTP and peers.
+    ListenAddresses addressesOfMember() {
+        var host = listenHost();
+        return host == null
+                ? addressesOn(ListenHost.remembered(folder()), http, peer)
+                : addressesOn(host);
+    }
+
+    /// @param hadNode  whether the directory has held a node, whose host is the default
     /// @param hasToken whether the node joins a secure cluster
-    ListenAddresses addresses(boolean isNew, boolean hasToken) {
-        var host = list == null ? security.listen() : list.listenHost();
-        if (host == null && hasToken && http == null && peer == null)
+    ListenAddresses addressesOfNewNode(boolean hadNode, boolean hasToken) {
+        var host = listenHost();
+        if (host == null && hadNode) host = ListenHost.remembered(folder());
+        if (host == null && hasToken && !join.isEmpty() && http == null && peer == null)
             host = SecurityOptions.addressTowards(join);
-        var chosenHttp = http;
-        var chosenPeer = peer;
-        if (host != null) {
-            if (http == null) chosenHttp = new Address(host, Addresses.DEFAULT_HTTP.port());
-            if (peer == null) chosenPeer = new Address(host, Addresses.DEFAULT_PEER.port());
-        } else if (!isNew) {
-            host = ListenHost.remembered(folder());
-        }
+        return host == null ? addressesOn(null, http, peer) : addressesOn(host);
+    }
+
+    private @Nullable String listenHost() {
+        return list == null ? security.listen() : list.listenHost();
+    }
+
+    private ListenAddresses addressesOn(String host) {
+        return addressesOn(host,
+                http == null ? new Address(host, Addresses.DEFAULT_HTTP.port()) : http,
+                peer == null ? new Address(host, Addresses.DEFAULT_PEER.port()) : peer);
+    }
+
+    private ListenAddresses addressesOn(@Nullable String host, @Nullable Address chosenHttp,
+            @Nullable Address chosenPeer) {
         var usualResp = host == null
                 ? Addresses.DEFAULT_RESP
                 : new Address(host, Addresses.DEFAULT_RESP.port());

@@ -1,5 +1,6 @@
 package org.bellwether.cli.serve;
 
+import org.bellwether.server.start.Directory;
 import org.bellwether.api.ClusterId;
 import java.util.function.Predicate;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import org.bellwether.api.Settings;
 import org.bellwether.cli.options.DropInOption;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.FolderCluster;
 import org.jspecify.annotations.Nullable;
 
 /// The steps that another command adds to the start of `bell serve`, on the starting thread.
@@ -22,8 +22,8 @@ public interface StartSteps {
         ServerConfig createIn(Path dir) throws StartException;
     }
 
-    /// Changes the configuration that the options have given. Called again if the node has
-    /// replaced a damaged log, as is [#prepareFolder].
+    /// Changes the configuration that the options have given. Called again if a new node takes
+    /// the place of the one in the directory.
     default ServerConfig adjust(ServerConfig config) {
         return config;
     }
@@ -45,8 +45,8 @@ public interface StartSteps {
     default void prepareFolder(boolean mustJoin, Predicate<ClusterId> isServed, FirstNode first)
             throws StartException {}
 
-    /// See [FolderCluster.Check].
-    default @Nullable String refusalOf(FolderCluster cluster) {
+    /// Returns why the node must not start; null if it may.
+    default @Nullable String refusalOf(Directory.Intact node) {
         return null;
     }
 

@@ -136,7 +136,8 @@ final class RedisOptions {
         var login = password.length() == 0
                 ? "nopass"
                 : "#" + PasswordHash.digest(password.toArray());
-        return user.list().stream().filter(word -> !word.equals("sanitize-payload")).toList()
+        return user.list().stream()
+                .filter(word -> !word.equals("sanitize-payload") && !word.equals("alldbs")).toList()
                 .equals(List.of("default", "on", login, "~*", "&*", "+@all"));
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.cli.standin;
 
+import org.bellwether.server.folder.NodeFolder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -66,9 +67,10 @@ final class StagingNode {
         var resp = new Address(LOOPBACK, reserved.getLocalPort());
         Server.Preparation release = _ -> reserved.close();
         var result = new CompletableFuture<T>();
+        var config = config(usual, advertised, resp);
         try (reserved;
-                var _ = Server.start(config(usual, advertised, resp), result::completeExceptionally,
-                        _ -> null, release)) {
+                var _ = Server.start(NodeFolder.open(config), config,
+                        result::completeExceptionally, release)) {
             var node = endpoint(usual.dir(), resp);
             // A task may wait for a halted node without end, so it has a thread of its own.
             return result.completeAsync(() -> {

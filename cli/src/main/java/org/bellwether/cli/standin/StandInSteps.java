@@ -1,5 +1,6 @@
 package org.bellwether.cli.standin;
 
+import org.bellwether.server.start.Directory;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.api.ClusterId;
 import java.util.function.Predicate;
@@ -24,7 +25,6 @@ import org.bellwether.resp.config.RespConfig;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.FolderCluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -98,7 +98,6 @@ final class StandInSteps implements StartSteps {
             throws StartException {
         new RedisVolume(options.files(), options.nodeDir()).prepare(returnsTo(isServed) || mustJoin,
                 first::createIn);
-        isNewMember = !Bootstrap.isNode(options.nodeDir());
     }
 
     private boolean returnsTo(Predicate<ClusterId> isServed) throws StartException {
@@ -111,7 +110,9 @@ final class StandInSteps implements StartSteps {
     }
 
     @Override
-    public @Nullable String refusalOf(FolderCluster cluster) {
+    public @Nullable String refusalOf(Directory.Intact node) {
+        var cluster = node.cluster();
+        isNewMember = node.isNew();
         isAlone = cluster.isAlone();
         int voters = 1 + (int) cluster.peers().stream().filter(Member::voter).count();
         var tooFew = options.refusalOfVoters(Math.max(voters, plannedVoters));

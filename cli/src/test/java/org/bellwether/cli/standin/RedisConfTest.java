@@ -134,7 +134,7 @@ class RedisConfTest {
 
     @Test
     void theUserThatConfigRewriteSavesIsAccepted_ifItAgreesWithRequirepass() throws IOException {
-        var open = save("open.conf", "user default on nopass sanitize-payload ~* &* +@all");
+        var open = save("open.conf", "user default on nopass sanitize-payload ~* &* alldbs +@all");
         var closed = save("closed.conf", "user default on #"
                 + "30c952fab122c3f9759f02a6d95c3758b246b4fee239957b2d4fee46e26170c4 ~* &* +@all");
 

@@ -180,7 +180,7 @@ public final class HttpServer implements FrontEnd {
         new UserRoutes(store, security.cluster()).addTo(routes);
         new InvitationRoutes(store, security.cluster()).addTo(routes);
         new BackupRoutes(store).addTo(routes);
-        new ScheduleRoutes(store).addTo(routes);
+        new ScheduleRoutes(store, loop).addTo(routes);
         new VerifyRoutes(store).addTo(routes);
         new SettingsRoutes(store).addTo(routes);
         new LogLevelRoutes(store).addTo(routes);

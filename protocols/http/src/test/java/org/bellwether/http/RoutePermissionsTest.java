@@ -76,7 +76,7 @@ class RoutePermissionsTest {
                 "GET /v1/users", "GET /v1/invitations", "POST /v1/invitations",
                 "GET /v1/settings", "PUT /v1/settings", "GET /v1/keys/largest",
                 "GET /v1/keys/busiest", "GET /v1/activity", "GET /v1/backups", "PUT /v1/backups",
-                "POST /v1/backups", "POST /v1/backups/sync",
+                "POST /v1/backups", "POST /v1/backups/sync", "POST /v1/backups/probe",
                 "DELETE /v1/backups");
         allow(ADMIN, "x?unknown", "DELETE /v1/cluster/members/", "GET /v1/verify/",
                 "DELETE /v1/verify/", "PUT /v1/security/names/", "DELETE /v1/security/names/",

@@ -120,14 +120,14 @@ class ReplicationCommandsTest extends CommandFixture {
     }
 
     @Test
-    void everyNodeCanCallItselfMaster() throws Exception {
+    void everyNodeCanCallItselfMaster_exceptToSentinelClients() throws Exception {
         var roles = new RespConfig.Roles("mymaster", true, false);
         try (var other = new FakeNode(RespConfig.DEFAULT.withRoles(roles), FakeNode.BOUNDS);
                 var earlier = other.connect()) {
             earlier.say("PING");
             other.store(it -> it.leads = false);
             try (var asking = other.connect()) {
-                assertEquals(List.of("master", 10L, List.of()), asking.say("ROLE"));
+                assertEquals("slave", ((List<?>) asking.say("ROLE")).getFirst());
                 assertTrue(asking.say("HELLO").toString().contains("role, master"));
                 var info = (String) asking.say("INFO replication");
                 assertTrue(info.contains("\r\nrole:master\r\nconnected_slaves:0\r\n"), info);

@@ -66,6 +66,11 @@ public record AccessFiles(String authorities, String token, @Nullable Address ht
         }
     }
 
+    /// Returns the value of the HTTP header with the node's login.
+    public String authorization() {
+        return ClusterSecurity.nodeAuthorization(token);
+    }
+
     /// Returns where programs on this machine reach the node; null if it has no HTTP port.
     public @Nullable Address reachable() {
         if (http == null) return null;

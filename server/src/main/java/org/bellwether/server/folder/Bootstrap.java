@@ -206,7 +206,7 @@ public final class Bootstrap {
         if (isNode(dir)) return;
         refuseUnfinishedCommand(dir);
         if (Files.exists(dir.resolve(Tables.FOLDER)))
-            throw new StartException(describeLostLog(dir) + ". " + RecoveryAdvice.WITHOUT_REJOIN);
+            throw new StartException(describeLostLog(dir) + ". " + RecoveryAdvice.BY_HAND);
     }
 
     static String describeLostLog(Path dir) {
@@ -221,7 +221,7 @@ public final class Bootstrap {
         }
         if (new SetAside(dir).isUnfinished()) {
             throw new StartException("the node in " + dir + " was stopped while it set its data"
-                    + " aside: start it again with --rejoin; nothing was changed");
+                    + " aside: start it again; nothing was changed");
         }
         if (DataFolder.isRecoveryUnfinished(dir)) {
             throw new StartException("a recovery of " + dir + " was interrupted: run"

@@ -1,5 +1,6 @@
 package org.bellwether.server.folder;
 
+import org.bellwether.api.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -47,20 +48,20 @@ public record DamagedFolder(Path dir, String problem) {
         return null;
     }
 
-    /// Returns the problem with the ways out, for a node that cannot replace itself.
-    public StartException refusal() {
-        return new StartException(problem + RecoveryAdvice.forDamagedLog());
+    /// Returns why the node exits, with the ways out.
+    public String refusalBecause(String obstacle) {
+        return problem + ". The node cannot join again by itself, because " + obstacle
+                + RecoveryAdvice.forDamagedLog();
     }
 
-    /// Like [#refusal], for a node that has `--rejoin`.
-    public StartException refusalBecause(String obstacle) {
-        return new StartException(problem + ". The node cannot join again by itself, because "
-                + obstacle + ". " + waysOut());
-    }
-
-    /// Returns what an operator can do if the node cannot join again by itself.
-    public String waysOut() {
-        return RecoveryAdvice.WITHOUT_REJOIN;
+    /// Returns the old ID of the node; null if no readable file has it.
+    public @Nullable NodeId node() throws StartException {
+        if (DataFolder.hasNoLog(dir)) return null;
+        try (var disk = DataFolder.open(dir)) {
+            return LogOwners.in(disk).stream().map(Identity::node).findAny().orElse(null);
+        } catch (IOException broken) {
+            throw cannotUse(broken);
+        }
     }
 
     /// Returns the cluster that must commit an entry without this node, before [#setAside].
@@ -84,17 +85,17 @@ public record DamagedFolder(Path dir, String problem) {
         owners.forEach(owner -> clusters.add(owner.cluster()));
         var ofTables = ownerOfTables(dir);
         if (ofTables != null) clusters.add(ofTables);
-        if (clusters.isEmpty()) throw refusalBecause("no readable file names its cluster");
+        if (clusters.isEmpty()) throw refusal("no readable file names its cluster");
         if (clusters.size() > 1 || owners.size() > 1)
-            throw refusalBecause("its files belong to different nodes");
+            throw refusal("its files belong to different nodes");
         var cluster = clusters.iterator().next();
         LostEntriesNote.requireNone(dir, cluster);
         if (DataFolder.wasReplaced(dir, owners.stream().findAny().orElse(null)))
-            throw refusalBecause("`bell recover` has replaced its cluster");
+            throw refusal("`bell recover` has replaced its cluster");
         // The mount point of a volume that is not mounted is an empty directory.
         var tables = dir.resolve(Tables.FOLDER);
         if (Tables.kindOf(tables) == null && !TablesOwner.exists(tables))
-            throw refusalBecause(tables + " is missing or empty");
+            throw refusal(tables + " is missing or empty");
         return cluster;
     }
 
@@ -139,6 +140,10 @@ public record DamagedFolder(Path dir, String problem) {
     }
 
     private StartException cannotUse(IOException broken) {
-        return refusalBecause("it cannot use its directory: " + broken.getMessage());
+        return refusal("it cannot use its directory: " + broken.getMessage());
+    }
+
+    private StartException refusal(String obstacle) {
+        return new StartException(refusalBecause(obstacle));
     }
 }

@@ -221,8 +221,7 @@ public final class NodeFolder implements AutoCloseable {
 
     private static StartException noNode(Path dir) throws StartException {
         Bootstrap.refuseUnfinishedCommand(dir);
-        return new StartException("there is no node in " + dir
-                + "; use --new to create a cluster, or --join to join an existing one");
+        return new StartException(RecoveryAdvice.forNoNode(dir));
     }
 
     private static StartException refusal(Path dir, Throwable unfit) {
@@ -239,6 +238,7 @@ public final class NodeFolder implements AutoCloseable {
     public void recordReason(Throwable why) throws IOException {
         if (why instanceof RemovedException removed) DataFolder.writeRemoved(dir, removed);
         if (why instanceof DuplicateNodeException other) DataFolder.writeDuplicate(dir, other);
+        if (why instanceof SecondClusterException second) ClaimNote.write(dir, second.claim());
         if (why instanceof LostEntriesException lost)
             LostEntriesNote.write(dir, identity.cluster(), lost);
     }
@@ -291,7 +291,8 @@ public final class NodeFolder implements AutoCloseable {
                         DataFolder.findCopyNote(dir, identity))
                 : null;
         return new FolderCluster(identity.cluster(), isOnlyMember && !hasJoined && !hasInherited,
-                latestMembership.security().version() > 0, change, joinRecord.contacts().stream()
+                latestMembership.security().version() > 0, change, self(),
+                joinRecord.contacts().stream()
                         .filter(member -> !member.id().equals(identity.node())).toList(),
                 latestMembership.removed());
     }

@@ -1,5 +1,8 @@
 package org.bellwether.server.folder;
 
+import org.bellwether.api.ClusterId;
+import org.bellwether.server.transport.Claim;
+import org.bellwether.text.Shell;
 import java.nio.file.Path;
 import org.bellwether.api.Address;
 import org.bellwether.api.DuplicateNodeException;
@@ -25,7 +28,7 @@ public final class RecoveryAdvice {
             + " again: it replaces its data from another node. Without a healthy one, " + SAVE;
 
     /// For a damaged log that the node does not replace by itself.
-    static final String WITHOUT_REJOIN = PUT_BACK + ", and start the node again. To join a working"
+    public static final String BY_HAND = PUT_BACK + ", and start the node again. To join a working"
             + " cluster by hand, " + NEW_NODE + ". If the others have no quorum, keep all"
             + " directories, and run `bell recover` on an intact node. Without one, " + SAVE;
     static final String LOST_ENTRIES = "keep this directory: it has entries that a majority of the"
@@ -51,6 +54,11 @@ public final class RecoveryAdvice {
         };
     }
 
+    public static String forNoNode(Path dir) {
+        return "there is no node in " + dir
+                + "; use --new to create a cluster, or --join to join an existing one";
+    }
+
     /// Advice for a node that runs in another process.
     ///
     /// @param http where the other process serves HTTP clients; null if that is unknown
@@ -59,6 +67,31 @@ public final class RecoveryAdvice {
                 + " To add a node, join with a new data directory: `bell serve --join "
                 + (http == null ? "HOST:PORT" : http) + " --dir NEW_DIR`. To move the node, stop"
                 + " the other process first, and then copy its directory";
+    }
+
+    public static String forSecondCluster(Path dir, Claim claim) {
+        return "this node has created a second cluster: " + claim.describe() + ". To join that"
+                + " cluster, move " + dir + " aside, and start with --join; `bell backup --dir`"
+                + " saves any writes that this node has accepted. To keep this cluster, stop the"
+                + " other one, and delete " + ClaimNote.in(dir);
+    }
+
+    /// Says why a directory that is started at another address looks like a copy.
+    public static String forCopy(Path dir, ClusterId cluster, AddressChange change) {
+        boolean hasMetOriginal = change.copyNote() != null;
+        return """
+                %s looks like a copy: it holds the node at %s of cluster %s, and %s. To create a \
+                separate cluster from it, run `bell recover --force --dir %s --advertise-http %s \
+                --advertise-peer %s` (with Helm, set the value `recover`), and move the \
+                directories of the other copies aside. If the node itself has moved, %s"""
+                .formatted(dir, change.from().peer(), cluster,
+                        hasMetOriginal
+                                ? "an earlier start found it already running there"
+                                : "--join names no member of that cluster",
+                        Shell.quote(dir.toString()), change.to().http(), change.to().peer(),
+                        hasMetOriginal
+                                ? "delete " + change.copyNote()
+                                : "add " + change.from().http() + " to --join");
     }
 
     /// Advice to append to the reason why a node cannot start from its folder.
@@ -73,9 +106,7 @@ public final class RecoveryAdvice {
     }
 
     static String forDamagedLog() {
-        return ". `bell check` lists the corruption. With --join and --rejoin, the node sets its"
-                + " data aside and joins as a new node, once the others have committed without it. "
-                + WITHOUT_REJOIN;
+        return ". `bell check` lists the corruption. " + BY_HAND;
     }
 
     /// This folder may be the only copy that is left, if the other nodes are lost.

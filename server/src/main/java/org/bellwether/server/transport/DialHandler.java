@@ -1,5 +1,6 @@
 package org.bellwether.server.transport;
 
+import java.net.SocketAddress;
 import org.bellwether.frontend.connections.FatalErrors;
 import org.bellwether.raft.Lineage;
 import io.netty.buffer.ByteBuf;
@@ -22,6 +23,8 @@ final class DialHandler extends ByteToMessageDecoder {
     private final OutgoingLink link;
     private final NettyTransport owner;
     private boolean isDone;
+    /// The dialed address, until the other side turns out to know this cluster.
+    private @Nullable SocketAddress stranger;
     private @Nullable Future<?> timer;
 
     DialHandler(OutgoingLink link, NettyTransport owner) {
@@ -31,6 +34,7 @@ final class DialHandler extends ByteToMessageDecoder {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        if (!link.isUp()) stranger = context.channel().remoteAddress();
         var self = owner.settings().self();
         var hello = new Hello(Hello.PROTOCOL, link.isUp() ? Hello.RENEWAL : Hello.FORMAT,
                 self.cluster(), self.node(),
@@ -67,6 +71,7 @@ final class DialHandler extends ByteToMessageDecoder {
     private void onReply(ChannelHandlerContext context, HandshakeReply reply) {
         isDone = true;
         stopTimer();
+        if (!reply.isOfStranger()) stranger = null;
         var refusal = reply.refusal();
         var security = new LinkSecurity(owner.settings().tls(), context.channel());
         // Only the expected node may tell this one that it was removed, or runs twice.
@@ -114,6 +119,7 @@ final class DialHandler extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext context) throws Exception {
         stopTimer();
         if (!isDone) link.reportError("it closed the connection without an answer");
+        if (stranger != null && link.isDialing()) owner.claim(link.peer(), stranger);
         super.channelInactive(context);
     }
 

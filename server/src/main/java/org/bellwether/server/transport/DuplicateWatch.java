@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Peers that hear from one process refuse the other, and say where the first one is. A node without
 /// peers has nothing that sees both. So a process also probes the node's former addresses regularly.
 final class DuplicateWatch {
+    /// The refusal of a node that asks at its former address, and finds itself.
+    static final String SAME_PROCESS = "this is the same process";
     private static final Duration PAUSE_MIN = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
     /// Part of the running time after which the process asks again.
@@ -97,7 +99,7 @@ final class DuplicateWatch {
         var self = owner.settings().self();
         // A running process sends its ID and uptime in `expectedNode`; a starting one sends this node's ID.
         var claim = hello.expectedNode().uuid();
-        if (claim.getMostSignificantBits() == process) return "this is the same process";
+        if (claim.getMostSignificantBits() == process) return SAME_PROCESS;
         boolean isOlder = !hello.expectedNode().equals(self.node())
                 && claim.getLeastSignificantBits() > uptimeMillis();
         if (!isOlder) return DuplicateProbe.continues(self, owner.settings().processInfo());

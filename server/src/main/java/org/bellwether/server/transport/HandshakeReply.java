@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval) {
     static final int HEAD_BYTES = 13;
     static final int REASON_BYTES_MAX = 512;
+    /// The beginning of a refusal.
+    static final String OTHER_CLUSTER = "cluster ";
+    static final String NEEDS_TLS = "this cluster requires TLS";
 
     private static final int WELCOME = 0;
     private static final int REFUSED = 1;
@@ -48,6 +51,11 @@ record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval)
         } catch (IllegalArgumentException garbled) {
             return null;
         }
+    }
+
+    /// Whether the other side has refused because it is of another cluster, or may be.
+    boolean isOfStranger() {
+        return refusal != null && (refusal.startsWith(OTHER_CLUSTER) || refusal.equals(NEEDS_TLS));
     }
 
     byte[] encode() {

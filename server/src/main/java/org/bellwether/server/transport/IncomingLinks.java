@@ -52,6 +52,12 @@ final class IncomingLinks {
         ownMember = member;
     }
 
+    /// Returns null until the membership lists this node.
+    @Nullable
+    Member ownMember() {
+        return ownMember;
+    }
+
     void setMembers(Set<NodeId> members, Set<NodeId> removed) {
         var before = this.members;
         this.members = members;
@@ -112,7 +118,8 @@ final class IncomingLinks {
     String refusalOf(Hello hello) {
         var self = owner.settings().self();
         if (!hello.cluster().equals(self.cluster())) {
-            return "cluster " + hello.cluster() + "; this node belongs to cluster "
+            return HandshakeReply.OTHER_CLUSTER + hello.cluster()
+                    + "; this node belongs to cluster "
                     + self.cluster();
         }
         if (hello.format() != Hello.FORMAT && !hello.isRenewal()) {
@@ -148,6 +155,7 @@ final class IncomingLinks {
             owner.warn(warning, warning);
             return HandshakeReply.replacedBy(self.cluster());
         }
+        if (reason.equals(DuplicateWatch.SAME_PROCESS)) return HandshakeReply.refused(reason);
         boolean isOurs = hello.cluster().equals(self.cluster());
         if (isOurs && removed.contains(hello.from())) {
             var reply = HandshakeReply.removed();

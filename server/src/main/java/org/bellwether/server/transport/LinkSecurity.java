@@ -53,7 +53,7 @@ final class LinkSecurity {
     @Nullable
     String refusalOf(NodeId claimed) {
         if (fit() == LinkFit.REFUSED)
-            return session == null ? "this cluster requires TLS" : "the CA was replaced";
+            return session == null ? HandshakeReply.NEEDS_TLS : "the CA was replaced";
         return session == null || TlsContexts.isCertificateOf(claimed, session)
                 ? null
                 : "the certificate is not that of node " + claimed;

@@ -1,5 +1,12 @@
 package org.bellwether.server.transport;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.SocketAddress;
+import org.bellwether.frontend.connections.FatalErrors;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -55,7 +62,7 @@ public final class NettyTransport implements Transport {
     private static final long LINK_CHECK_MILLIS = 200;
     /// Without links, frequent checks would only wake an idle node.
     private static final long IDLE_CHECK_MILLIS = 1000;
-    private static final byte[] PLAIN_REFUSED = HandshakeReply.refused("this cluster requires TLS")
+    private static final byte[] PLAIN_REFUSED = HandshakeReply.refused(HandshakeReply.NEEDS_TLS)
             .encode();
 
     private static final Logger log = LoggerFactory.getLogger(NettyTransport.class);
@@ -75,6 +82,7 @@ public final class NettyTransport implements Transport {
     private @Nullable Receiver receiver;
     private boolean closed;
     private BooleanSupplier peersKnowRenewals = () -> true;
+    private Consumer<Claim> onClaim = _ -> {};
     private final Map<NodeId, OutgoingLink> outgoing = new LinkedHashMap<>();
     /// Links to nodes outside the membership. Each is kept while that node has a link to this one.
     private final Set<NodeId> unlistedNodes = new HashSet<>();
@@ -123,6 +131,7 @@ public final class NettyTransport implements Transport {
                     @Override
                     protected void initChannel(Channel accepted) {
                         track(accepted);
+                        accepted.pipeline().addLast(new ClaimReader(onClaim));
                         TlsDetector.addToPeer(accepted, settings.tls(), PLAIN_REFUSED);
                         accepted.pipeline().addLast(new AcceptHandler(incoming));
                     }
@@ -182,6 +191,34 @@ public final class NettyTransport implements Transport {
     /// Sets what tells whether all peers understand [Hello#RENEWAL]. Called before [#start].
     public void renewOpenLinksIf(BooleanSupplier condition) {
         peersKnowRenewals = condition;
+    }
+
+    /// Sets what learns of each [Claim], on the loop. Called before [#bind].
+    public void onClaim(Consumer<Claim> listener) {
+        onClaim = listener;
+    }
+
+    /// Tells the stranger at a member's address whose address it has.
+    void claim(Member member, SocketAddress address) {
+        var self = incoming.ownMember();
+        if (closed || self == null) return;
+        var claim = new Claim(settings.self().cluster(), member.name(), self.http());
+        var connecting = new Bootstrap().group(loop).channelFactory(sockets)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Backoff.MAX.toMillis())
+                .handler(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelActive(ChannelHandlerContext context) {
+                        context.writeAndFlush(Unpooled.wrappedBuffer(claim.encode()))
+                                .addListener(ChannelFutureListener.CLOSE);
+                    }
+
+                    @Override
+                    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                        FatalErrors.escalate(cause);
+                        var _ = context.close();
+                    }
+                }).connect(address);
+        if (!connecting.isDone() || connecting.isSuccess()) track(connecting.channel());
     }
 
     boolean peersKnowRenewals() {

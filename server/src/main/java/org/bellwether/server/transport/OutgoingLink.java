@@ -110,6 +110,11 @@ final class OutgoingLink {
         return state == State.UP;
     }
 
+    /// Whether the link is needed, and not up.
+    boolean isDialing() {
+        return state == State.DIALING || state == State.WAITING;
+    }
+
     /// Ends the back-off.
     void dialNow() {
         if (state != State.WAITING || owner.isOwnAddress(peer.peer())) return;

@@ -102,13 +102,14 @@ class DamagedFolderTest {
 
     @Test
     void nodeOfAReplacedClusterKeepsItsData() throws Exception {
-        DataFolder.writeRemoved(dir, new RemovedException(RemovedFolder.nodeIn(dir), OTHER));
+        DataFolder.writeRemoved(dir,
+                new RemovedException(RemovedFolder.identify(dir).node(), OTHER));
         expectRefusal(withoutBallot(), "has replaced its cluster");
     }
 
     @Test
     void lostEntriesAreNeitherErasedNorSetAside() throws Exception {
-        DataFolder.writeRemoved(dir, new RemovedException(RemovedFolder.nodeIn(dir)));
+        DataFolder.writeRemoved(dir, new RemovedException(RemovedFolder.identify(dir).node()));
         LostEntriesNote.write(dir, cluster, new LostEntriesException(5, 2, 9));
         assertThrows(StartException.class, () -> RemovedFolder.erase(dir));
         var damaged = withoutBallot();

@@ -369,7 +369,11 @@ class PeerPortTest {
 
     private static void answerOnce(ServerSocket stranger, byte[] bytes) throws IOException {
         try (var link = stranger.accept()) {
-            link.getInputStream().readNBytes(Hello.bytes(BACK.host().length()));
+            if (link.getInputStream().read() == Claim.FIRST_BYTE) {
+                answerOnce(stranger, bytes);
+                return;
+            }
+            link.getInputStream().readNBytes(Hello.bytes(BACK.host().length()) - 1);
             link.getOutputStream().write(bytes);
             link.shutdownOutput();
             answer(link);

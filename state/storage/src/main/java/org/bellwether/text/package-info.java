@@ -1,4 +1,4 @@
-/// Reads the files and values that people write by hand.
+/// The files, values and commands that people write by hand.
 @NullMarked
 package org.bellwether.text;
 

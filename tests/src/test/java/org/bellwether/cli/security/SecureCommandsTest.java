@@ -27,7 +27,7 @@ import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.cli.terminal.Shell;
+import org.bellwether.text.Shell;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Starts a data directory at another address than its log lists.
 class CopyCheckTest {
+    private final Starts starts = new Starts();
     private LocalServers nodes;
     private Founder original;
     private Founder copy;
@@ -40,15 +41,17 @@ class CopyCheckTest {
 
     @AfterEach
     void stopNodes() {
+        starts.close();
         nodes.close();
     }
 
     private Server start(Founder node, boolean isBootstrap, Address... join) throws StartException {
-        return nodes.start(node, _ -> {}, new CopyCheck(node.dir(), List.of(join), isBootstrap));
+        if (join.length == 0) return starts.start(node);
+        return starts.start(node, Starts.join(join), "--bootstrap=" + isBootstrap);
     }
 
     private void assertRefused(String why, Founder node, boolean isBootstrap, Address... join) {
-        var said = assertThrows(StartException.class, () -> start(node, isBootstrap, join))
+        var said = assertThrows(Exception.class, () -> start(node, isBootstrap, join))
                 .getMessage();
         assertTrue(said.contains(why), said);
     }

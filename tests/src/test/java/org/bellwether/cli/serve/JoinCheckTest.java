@@ -1,7 +1,6 @@
 package org.bellwether.cli.serve;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,8 +8,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
@@ -22,21 +19,16 @@ import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.server.offline.ClusterRecovery;
-import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.event.EventRecordingLogger;
-import org.slf4j.event.SubstituteLoggingEvent;
-import org.slf4j.helpers.MessageFormatter;
-import org.slf4j.helpers.SubstituteLogger;
 
 /// Starts a folder that holds a node, with `--join`.
 class JoinCheckTest {
-    private final Queue<SubstituteLoggingEvent> logged = new ConcurrentLinkedQueue<>();
+    private final Starts starts = new Starts();
     private LocalServers nodes;
     private Founder self;
     private Founder contact;
@@ -50,6 +42,7 @@ class JoinCheckTest {
 
     @AfterEach
     void stopNodes() {
+        starts.close();
         nodes.close();
     }
 
@@ -61,16 +54,8 @@ class JoinCheckTest {
                 : SecurityRecord.NONE);
     }
 
-    private Server start(boolean hasToken) throws StartException {
-        var log = new EventRecordingLogger(new SubstituteLogger("bell", logged, false), logged);
-        return nodes.start(self, _ -> {},
-                new JoinCheck(self.dir(), List.of(contact.http()), hasToken, false, log));
-    }
-
-    private String awaitWarning() {
-        Await.until("a warning", () -> !logged.isEmpty());
-        var event = logged.remove();
-        return MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray());
+    private Server start() throws StartException {
+        return starts.start(self, Starts.join(contact.http()));
     }
 
     @ParameterizedTest
@@ -81,19 +66,21 @@ class JoinCheckTest {
         nodes.start(self).close();
         create(isContactSecure, contact);
         nodes.start(contact);
-        var refusal = assertThrows(StartException.class, () -> start(false)).getMessage();
+        var refusal = starts.refusal(self, Starts.join(contact.http()));
         assertTrue(refusal.contains(contact.http() + " belongs to another cluster")
                 && refusal.contains("move the directory aside"), refusal);
     }
 
     @Test
-    void whileTheContactIsDown_aTokenRefusesAnOpenClusterOfOne_andOtherwiseItWarns()
-            throws StartException {
+    void whileTheContactIsDown_onlyATokenRefusesAnOpenClusterOfOne() throws StartException {
         create(false, self);
-        assertTrue(assertThrows(StartException.class, () -> start(true)).getMessage()
-                .contains("the token belongs to another cluster"));
-        start(false);
-        assertTrue(awaitWarning().startsWith("--join has no effect"));
+        var refusal = starts.refusal(self, Starts.join(contact.http()), "--token-file=token");
+        assertTrue(refusal.contains("the token belongs to another cluster"), refusal);
+        assertServesAlone(start());
+    }
+
+    private static void assertServesAlone(Server server) {
+        assertEquals(1, server.client(Runnable::run).cluster().join().members().size());
     }
 
     @Test
@@ -103,9 +90,8 @@ class JoinCheckTest {
         try (var proxy = new ServerSocket(contact.http().port(), 0,
                 InetAddress.getLoopbackAddress())) {
             Thread.ofPlatform().daemon().start(() -> closeEachConnection(proxy));
-            start(false);
+            assertServesAlone(start());
         }
-        assertTrue(awaitWarning().contains("which has no other node"));
     }
 
     private static void closeEachConnection(ServerSocket proxy) {
@@ -120,39 +106,24 @@ class JoinCheckTest {
     }
 
     @Test
-    void aMemberStartsWithoutAWarning_whetherItsContactIsDownOrUp() throws StartException {
-        create(true, self, contact);
-        start(true).close();
-        nodes.start(contact);
-        start(true).client(Runnable::run).cluster().join();
-        Await.until("the check to end", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("join-check")));
-        assertEquals(List.of(), List.copyOf(logged));
-    }
-
-    @Test
-    void aRestoredNodeOnlyWarns_ifAnOldNodeStillAnswers() throws StartException {
+    void aRestoredNodeStarts_ifAnOldNodeStillAnswers() throws StartException {
         create(false, contact);
         var backup = contact.dir().resolveSibling("backup").toString();
         Typed.run(Exit.OK, "backup", backup, "--dir", contact.dir().toString());
         Typed.run(Exit.OK, "restore", backup, "--storage", "memory", "--dir", self.dir().toString(),
                 "--http", self.http().toString(), "--peer", self.peer().toString());
         nodes.start(contact);
-        start(false);
-        assertTrue(awaitWarning().contains(contact.http() + " belongs to another cluster"));
+        assertServesAlone(start());
     }
 
     @Test
-    void aMemberOrARecoveredNodeOnlyWarns_ifItsContactHasCreatedANewCluster()
+    void aMemberOrARecoveredNodeStarts_ifItsContactHasCreatedANewCluster()
             throws StartException {
         create(false, self, nodes.node(3));
         create(false, contact);
         nodes.start(contact);
-        try (var _ = start(false)) {
-            assertTrue(awaitWarning().contains(contact.http() + " belongs to another cluster"));
-        }
+        start().close();
         ClusterRecovery.recover(self.dir(), StorageKind.MEMORY);
-        start(false);
-        assertTrue(awaitWarning().contains(contact.http() + " belongs to another cluster"));
+        assertServesAlone(start());
     }
 }

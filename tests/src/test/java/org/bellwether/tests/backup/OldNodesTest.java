@@ -56,7 +56,7 @@ class OldNodesTest {
             var successor = nodes.start(survivor);
 
             var halted = new CompletableFuture<Throwable>();
-            try (var _ = nodes.start(old, halted::complete, _ -> null)) {
+            try (var _ = nodes.start(old, halted::complete)) {
                 assertEquals(cluster, assertInstanceOf(RemovedException.class,
                         halted.get(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).successor());
             }
@@ -108,8 +108,8 @@ class OldNodesTest {
 
             // Each node dials the copy before it stands for election.
             var halted = new CompletableFuture<Throwable>();
-            nodes.start(nodes.node(2), halted::complete, _ -> null);
-            write(nodes.start(nodes.node(3), halted::complete, _ -> null));
+            nodes.start(nodes.node(2), halted::complete);
+            write(nodes.start(nodes.node(3), halted::complete));
             assertFalse(halted.isDone());
             assertFalse(Typed.run(Exit.OK, "status", "--node", copy.http().toString())
                     .contains("has returned"));

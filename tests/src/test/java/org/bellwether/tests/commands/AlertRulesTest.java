@@ -50,11 +50,11 @@ class AlertRulesTest {
     /// @param series in promtool's notation, a value a minute
     /// @param alerts all that fire within half an hour
     private record AlertCase(Map<String, String> series, List<String> alerts) {
-        Map<String, ?> json(String selector) {
+        Map<String, ?> json(String job, String selector) {
             var inputs = new ArrayList<Map<String, String>>();
             series.forEach((name, values) -> inputs.add(Map.of("series",
                     (name.contains("{") ? name : name + "{}").replace("{",
-                            "{job=\"bellwether\",instance=\"n1\","),
+                            "{job=\"" + job + "\",instance=\"n1\","),
                     "values", values.contains("x") ? values : values + "+0x30")));
             var expected = alerts.stream().map(
                     name -> Map.of("labels", "{alertname=\"Bellwether" + name + "\"}", "value", 1))
@@ -75,12 +75,16 @@ class AlertRulesTest {
     }
 
     private void evaluate(List<AlertCase> cases, String selector) throws Exception {
+        evaluate(cases, "bellwether", selector);
+    }
+
+    private void evaluate(List<AlertCase> cases, String job, String selector) throws Exception {
         assumeTrue(Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
                 .anyMatch(each -> Files.isExecutable(Path.of(each, "promtool"))),
                 "promtool is not installed");
         var file = Files.writeString(dir.resolve("test.yml"),
                 NodeJson.write(Map.of("rule_files", List.of(RULES.toString()),
-                        "tests", cases.stream().map(each -> each.json(selector)).toList())));
+                        "tests", cases.stream().map(each -> each.json(job, selector)).toList())));
         var process = new ProcessBuilder("promtool", "test", "rules", file.toString())
                 .redirectErrorStream(true).start();
         var output = new String(process.getInputStream().readAllBytes(), UTF_8);
@@ -94,6 +98,9 @@ class AlertRulesTest {
                         "bellwether_leader{pod=\"b\"}", "1"),
                 fires("OldNodeReturned", "bellwether_returned_nodes", "1"),
                 fires("NodeDown", "up", "0"),
+                fires("AllNodesGone", "bellwether_ready", "1+0x5 stale"),
+                fires("", "bellwether_ready{pod=\"a\"}", "1+0x5 stale",
+                        "bellwether_ready{pod=\"b\"}", "1"),
                 fires("NodeNotReady", "bellwether_ready", "0"),
                 fires("NoFailureTolerated", "bellwether_failures_tolerated", "0",
                         "bellwether_voters", "3"),
@@ -150,6 +157,13 @@ class AlertRulesTest {
                         .results().map(match -> match.group(1)).collect(Collectors.toSet()),
                 cases.stream().flatMap(each -> each.alerts().stream()).collect(Collectors.toSet()));
         evaluate(cases, "");
+    }
+
+    @Test
+    void lostNodesRaiseAlerts_whateverTheirJobIsCalled() throws Exception {
+        var lost = fires("AllNodesGone NodeDown", "bellwether_ready", "1+0x5 stale", "up",
+                "1+0x5 0+0x24");
+        evaluate(List.of(lost, fires("", "up", "0")), "queue", "");
     }
 
     @Test

@@ -18,29 +18,30 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 abstract class ComposeFixture {
     @AutoClose
-    private Podman podman;
+    private DockerEngine engine;
     private Path project;
     BashRunner shell;
 
     @BeforeAll
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void startEngine(@TempDir Path dir) throws IOException {
-        podman = Podman.start(dir.resolve("engine"));
-        Images.loadInto(podman, dir);
+        engine = DockerEngine.start(dir.resolve("engine"));
+        Images.loadInto(engine, dir);
     }
 
     @BeforeEach
     void createProject(@TempDir Path dir) throws IOException {
         project = Files.createDirectory(dir.resolve("shop"));
-        shell = podman.shellIn(project);
+        shell = engine.shellIn(project);
     }
 
     @AfterEach
     void removeProject() {
         shell.run("""
                 docker compose logs >>'%s' || true
-                docker rm --all --force --time 0
-                docker volume rm --all"""
+                docker ps -aq | xargs -r docker rm -f
+                docker network prune -f
+                docker volume prune -af"""
                 .formatted(Path.of("target/compose.log").toAbsolutePath()));
     }
 

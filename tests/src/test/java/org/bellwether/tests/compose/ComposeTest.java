@@ -39,7 +39,7 @@ class ComposeTest extends ComposeFixture {
         write(".env", "REDIS_PASSWORD=secret\n");
         shell.run("install -d -o 999 -g 999 data");
         importPrograms(REDIS, "/usr/bin/redis-{server,cli}", "data",
-                "-c USER=999:999 -c WORKDIR=/data -c 'ENTRYPOINT=[\"redis-server\"]'");
+                "-c 'USER 999:999' -c 'WORKDIR /data' -c 'ENTRYPOINT [\"redis-server\"]'");
     }
 
     @Test
@@ -84,11 +84,13 @@ class ComposeTest extends ComposeFixture {
         awaitThreeVoters();
         useQueue("new");
         // This read also makes sure that the survivor has the job.
-        var check = "docker healthcheck run shop-redis3-1";
-        shell.await(check, _ -> true);
+        assertEquals(jobs,
+                shell.await(CLIENT + "redis3 zrange jobs 0 -1", _ -> true).lines().toList());
+        var health = "docker inspect -f '{{.State.Health.Status}}' shop-redis3-1";
+        shell.await(health, "healthy"::equals);
 
         loseVolumes("redis", "redis2");
-        shell.await(check + " || true", "unhealthy"::equals);
+        shell.await(health, "unhealthy"::equals);
         shell.run("docker compose stop redis3");
         shell.run(inline("docker compose run --rm SERVICE").replace("SERVICE", "redis3"));
         shell.run("docker compose start redis3");
@@ -125,8 +127,9 @@ class ComposeTest extends ComposeFixture {
         var address = "docker inspect -f '{{.NetworkSettings.Networks.shop_default.IPAddress}}'"
                 + " shop-redis-1";
         var oldAddress = shell.run(address);
-        shell.run("docker compose unpause redis; docker rm -f -t 0 shop-redis-1");
-        shell.run("docker run -d --network shop_default --ip " + oldAddress + " " + REDIS);
+        shell.run("docker compose unpause redis; docker rm -f shop-redis-1");
+        // Docker gives it the lowest free address.
+        shell.run("docker run -d --network shop_default " + REDIS);
         shell.run("docker compose up -d redis");
         assertNotEquals(oldAddress, shell.run(address));
         awaitProxyUses("redis1");
@@ -173,8 +176,8 @@ class ComposeTest extends ComposeFixture {
         write(inline("compose.override"), proxy);
         shell.run("mkdir -p usr/local/etc/haproxy");
         importPrograms("docker.io/library/" + matches("image: (\\S+)", proxy).getFirst(),
-                "/usr/sbin/haproxy", "usr", "-c USER=99:99 -c STOPSIGNAL=SIGUSR1"
-                        + " -c 'CMD=[\"haproxy\",\"-W\",\"-db\",\"-f\",\"/usr/local/etc/haproxy/haproxy.cfg\"]'");
+                "/usr/sbin/haproxy", "usr", "-c 'USER 99:99' -c 'STOPSIGNAL SIGUSR1'"
+                        + " -c 'CMD [\"haproxy\",\"-W\",\"-db\",\"-f\",\"/usr/local/etc/haproxy/haproxy.cfg\"]'");
     }
 
     private void awaitProxySees(String service, String state) {
@@ -222,7 +225,7 @@ class ComposeTest extends ComposeFixture {
     private void loseVolumes(String... services) {
         for (var service : services)
             shell.run(
-                    "docker rm -f -t 0 shop-%1$s-1; docker volume rm shop_%1$s".formatted(service));
+                    "docker rm -f shop-%1$s-1; docker volume rm shop_%1$s".formatted(service));
         shell.run("docker compose up -d " + String.join(" ", services));
     }
 

@@ -22,13 +22,13 @@ final class Images {
     /// Gives an engine both images, with the tags `latest` and the project's version.
     ///
     /// @param work for temporary files
-    static void loadInto(Podman podman, Path work) throws IOException {
+    static void loadInto(DockerEngine engine, Path work) throws IOException {
         var given = System.getProperty("bellwether.images");
-        podman.shellIn(Path.of(".")).run("""
+        engine.shellIn(Path.of(".")).run("""
                 version=$(sed -n 's|.*<revision>\\(.*\\)</revision>|\\1|p' pom.xml)
                 for file in '%s'/*.tar; do
-                  name=$(docker load -q -i "$file" | grep -o 'localhost/.*')
-                  docker tag "$name" "${name%%:*}":{latest,$version}
+                  name=$(docker load -q <"$file" | grep -o 'localhost/.*')
+                  for tag in latest "$version"; do docker tag "$name" "${name%%:*}:$tag"; done
                 done""".formatted(given == null ? ofCheckout(work) : given));
     }
 
@@ -57,15 +57,13 @@ final class Images {
                     build: {<<: *build, target: server}
                 """.formatted(DROP_IN, url, SERVER));
         var base = BashRunner.HOST.run("tests/src/test/containers/base-image");
-        try (var podman = Podman.start(work.resolve("builder"), "--online");
+        try (var engine = DockerEngine.start(work.resolve("builder"), "--online");
                 var git = BellProcess.startAs(List.of("git"), "daemon", "--verbose", "--export-all",
                         "--reuseaddr", "--listen=127.0.0.1", "--port=" + port,
                         "--base-path=" + work)) {
             Await.until(git::text, () -> git.text().contains("Ready"));
-            podman.shellIn(work).run("""
-                    docker import '%1$s' localhost/base
-                    # Compose clones as Git for Windows does.
-                    export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=core.autocrlf GIT_CONFIG_VALUE_0=true
+            engine.shellIn(work).run("""
+                    docker import - localhost/base <'%1$s'
                     # One after the other, so that the second finds the first stage in the cache.
                     for image in drop-in server; do docker compose build $image; done 2>&1 |
                       tee '%2$s.log'

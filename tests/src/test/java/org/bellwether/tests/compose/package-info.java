@@ -1,4 +1,4 @@
-/// The Dockerfile and its images, under Docker Compose with Podman as the engine.
+/// The Dockerfile and its images, under Docker and its Compose.
 @NullMarked
 package org.bellwether.tests.compose;
 

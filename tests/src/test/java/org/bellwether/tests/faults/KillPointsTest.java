@@ -187,14 +187,14 @@ class KillPointsTest {
             cluster.kill(3);
             Files.delete(cluster.folder(3).resolve("log/ballot"));
             for (var point : points) {
-                try (var there = cluster.joinArmed(3, "n3", point, "--rejoin")) {
+                try (var there = cluster.joinArmed(3, "n3", point)) {
                     there.awaitThere();
                     Await.until("one new node",
                             () -> hasMembers(cluster, "n1", "n2", "n3", "n3-old"));
                     cluster.kill(3);
                 }
             }
-            cluster.join(3, "n3", "--rejoin");
+            cluster.join(3, "n3");
             cluster.awaitReady(3);
             Await.until("the old node to go", () -> hasMembers(cluster, "n1", "n2", "n3"));
             expectMark(cluster, 3, points.getFirst());

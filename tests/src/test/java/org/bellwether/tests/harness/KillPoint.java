@@ -138,7 +138,7 @@ public enum KillPoint {
             "the old log is set aside, but the tables are not"),
 
     REJOINED_ALL_MOVED(Scenario.REJOINING, Role.NEWCOMER,
-            "cli.serve.Joining.createFolder", "cli.serve.Replacement.run",
+            "server.folder.Bootstrap.createJoiningNode", "server.start.NodeStart.replace",
             "the old data is set aside, and the directory has neither log nor tables"),
 
     REJOINED_LOG_NOT_RENAMED(Scenario.REJOINING, Role.NEWCOMER,
@@ -229,7 +229,7 @@ public enum KillPoint {
         COMPACTION,
         /// The node joins. Tested one after the other in the same folder.
         JOINING,
-        /// The node has lost its ballot, and has `--rejoin`. Tested one after the other in the same folder.
+        /// The node has lost its ballot. Tested one after the other in the same folder.
         REJOINING,
         /// The node was down for too long, and gets a snapshot. Tested one after the other on the same node.
         SNAPSHOT,

@@ -53,7 +53,6 @@ final class Installation implements AutoCloseable {
                 bootstrap = true
                 join = 127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d
                 ca-key-file = %s
-                rejoin = true
                 scrub-every = 1s
                 log-keep = 4m
                 log-keep-time = 5s

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes with `--bootstrap` and `--rejoin`, as Helm starts them, lose parts of their logs.
+/// Nodes lose parts of their logs.
 @Tag("long")
 @Timeout(600)
 class CorruptLogTest {
@@ -32,9 +32,7 @@ class CorruptLogTest {
 
             pods.stop(2, "KILL");
             garbleSegments(pods.folder(2));
-            assertEquals(Exit.USAGE, pods.start(2).awaitExit());
-            pods.awaitText(2, "With --join and --rejoin");
-            expectReturn(pods, 2);
+            expectReturn(pods, 2, () -> pods.start(2));
 
             pods.stop(1, "KILL");
             pods.stop(0, "KILL");
@@ -56,14 +54,14 @@ class CorruptLogTest {
 
             pods.stop(2, "KILL");
             Folders.delete(pods.folder(2).resolve("log"));
-            expectReturn(pods, 2);
+            expectReturn(pods, 2, () -> start(pods, 2));
         }
     }
 
     @Test
     void singleNodeRefuses(@TempDir Path dir) throws IOException {
         try (var pods = new Pods(dir)) {
-            String[] alone = {"--bootstrap", "--rejoin", "--join", pods.http(0)};
+            String[] alone = {"--bootstrap", "--join", pods.http(0)};
             pods.start(0, alone);
             pods.awaitReady(0);
             pods.stop(0, "KILL");
@@ -93,13 +91,13 @@ class CorruptLogTest {
     }
 
     private static BellProcess start(Pods pods, int pod) {
-        return pods.start(pod, "--bootstrap", "--rejoin", "--join",
+        return pods.start(pod, "--bootstrap", "--join",
                 String.join(",", pods.http(0), pods.http(1), pods.http(2)));
     }
 
-    private static void expectReturn(Pods pods, int pod) {
+    private static void expectReturn(Pods pods, int pod, Runnable start) {
         var old = idOf(pods, pod);
-        start(pods, pod);
+        start.run();
         pods.awaitReady(pod);
         pods.awaitMembers(pod, "p0 p1 p2");
         assertFalse(old.equals(idOf(pods, pod)));

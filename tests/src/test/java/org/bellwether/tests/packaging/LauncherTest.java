@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.cli.serve.OptionSources;
 import org.bellwether.cli.serve.ServeCommand;
-import org.bellwether.cli.terminal.Shell;
+import org.bellwether.text.Shell;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.BellProgram;

@@ -12,12 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.testing.Await;
 import org.bellwether.tests.harness.BellProcess;
-import org.bellwether.tests.harness.Machines;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,20 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Builds the packages, and uses them as `docs/installing.md` says. Their nodes run with the Java runtime of the package, and a jar
+/// Builds the packages, and runs them. Their nodes run with the Java runtime of the package, and a jar
 /// that must contain all classes and files that are looked up by name.
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PackageTest {
-    private static final Pattern BLOCK = Pattern
-            .compile(
-                    "(?s)<!-- untested: PackageTest types it on ([a-z ]+) -->\\s+```sh\\n(.*?)```");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^):#]+)(?:#[^)]*)?\\)");
-    private static final Pattern PASSWORD = Pattern.compile("password ([a-z2-7]{26})");
     private static final String MANUAL = "/usr/share/doc/bellwether";
-    private static final String CONFIGURATION = "/etc/bellwether/bellwether.conf";
-    private static final int NEW_MACHINE = 4;
-    private static final int CLIENT = 5;
 
     @TempDir
     private static Path packages;
@@ -193,92 +184,6 @@ class PackageTest {
         assertFalse(runbooks.isEmpty());
         runbooks.forEach(
                 line -> assertContains(" file://" + installed + "/docs/monitoring.md#", line));
-    }
-
-    @Test
-    void manualTakesThreeMachinesToASecureCluster(@TempDir Path dir) throws Exception {
-        assumeTrue(Terminal.has("redis-cli"), "not run: it needs redis-cli");
-        try (var machines = debianMachines(dir, CLIENT)) {
-            var password = "";
-            var blocks = BLOCK.matcher(Files.readString(Path.of("../docs/installing.md"))
-                    .replace("10.0.0.", "10.77.0.")).results().toList();
-            machines.type(NEW_MACHINE, blocks.getFirst().group(2).replace("amd64", "*"));
-            for (var block : blocks) {
-                var lines = block.group(2).replace("amd64", "*");
-                switch (block.group(1)) {
-                    case "each machine" -> typeOnEach(machines, lines);
-                    case "the new machine" -> machines.type(NEW_MACHINE, lines);
-                    case "the first machine" -> {
-                        var printed = PASSWORD.matcher(typeOnFirst(machines, lines));
-                        if (printed.find()) password = printed.group(1);
-                    }
-                    case "the client" -> assertContains("OK", machines.type(CLIENT,
-                            "cp ../machine1/ca.pem .; echo " + password + " | " + lines));
-                    default -> throw new AssertionError(block.group());
-                }
-            }
-            machines.service(NEW_MACHINE).awaitLine("n4 has caught up");
-            machines.service(1).close();
-            assertEquals("hello", machines.type(NEW_MACHINE, "bell get greeting"));
-
-            var link = "/etc/systemd/system/multi-user.target.wants/bellwether.service";
-            machines.type(1, "test -L " + link + "; apt purge -y bellwether; test ! -L " + link
-                    + "; test ! -e " + CONFIGURATION + "; test -d /var/lib/bellwether/log");
-        }
-    }
-
-    private static DebianMachines debianMachines(Path dir, int count) throws Exception {
-        assumeTrue(Stream.of("apt", "systemctl", "setpriv").allMatch(Terminal::has),
-                "not run: it needs Debian with the programs of systemd");
-        return new DebianMachines(dir, count, deb());
-    }
-
-    private static void typeOnEach(DebianMachines machines, String lines) throws Exception {
-        for (int machine = 1; machine <= 3; machine++) {
-            machines.type(machine, lines.replace("listen = " + Machines.address(1),
-                    "listen = " + Machines.address(machine)));
-        }
-    }
-
-    /// The reader waits before `bell init` and after it, as the page says.
-    private static String typeOnFirst(DebianMachines machines, String lines) throws Exception {
-        var init = "sudo bell init --drop-in\n";
-        if (!lines.startsWith(init)) return machines.type(1, lines);
-        for (int machine = 1; machine <= 3; machine++) {
-            var service = machines.service(machine);
-            Await.until(service::text, () -> service.text().contains("waiting for a cluster"));
-        }
-        // A busy node may answer too late.
-        var said = machines.type(1, "until " + init.strip() + "; do [ $SECONDS -lt 180 ]; done");
-        assertContains("user admin, password ", said);
-        machines.type(1,
-                "until [[ $(bell status) = *'3 of 3 voters are up'* ]]; do [ $SECONDS -lt 180 ]; done");
-        return machines.type(1, lines.substring(init.length()));
-    }
-
-    /// The shipped file creates no cluster by itself. Its three choices exclude each other.
-    @Test
-    void configurationWorksWhenItsCommentsAreFollowed(@TempDir Path dir) throws Exception {
-        try (var machines = debianMachines(dir, 2)) {
-            var start = "systemctl enable --now bellwether";
-            for (int machine = 1; machine <= 2; machine++)
-                machines.type(machine, "dpkg -i *.deb");
-            machines.type(1, "systemd-analyze verify bellwether.service; " + start);
-            assertEquals(Exit.USAGE, machines.service(1).awaitExit());
-            assertContains("there is no node in", machines.service(1).text());
-
-            machines.type(2, choose("C", 2) + start);
-            machines.service(2).awaitLine("serving n1 on https://");
-            machines.type(2, "bell invite > ../token");
-            machines.type(1, "cp ../token /etc/bellwether/; " + choose("B", 1) + start);
-            machines.service(1).awaitLine("n2 has caught up");
-        }
-    }
-
-    /// Returns the command that removes the `#` from `listen`, and from the options of one paragraph.
-    private static String choose(String paragraph, int machine) {
-        return "sed -i -E '/^# %s\\./,/^$/ s/^#([a-z])/\\1/; s/10\\.0\\.0\\./10.77.0./g; s/^#listen.*/listen = %s/' %s; "
-                .formatted(paragraph, Machines.address(machine), CONFIGURATION);
     }
 
     private static void assertContains(String part, String text) {

@@ -55,7 +55,7 @@ class InitTest {
             assertEquals(503, ready(1));
             // The third node may belong to a cluster that the others have forgotten.
             var refused = Typed.run(Exit.UNAVAILABLE, "init", "--node", http(2));
-            assertTrue(refused.contains("all nodes in --join must run"), refused);
+            assertTrue(refused.contains("all listed nodes must run"), refused);
             assertFalse(Files.exists(dir.resolve("n2/log")));
             try (var third = serve(3)) {
                 Await.until(third::text, () -> third.text().contains("`bell init --node "));

@@ -170,7 +170,7 @@ class StartRefusalTest {
         Files.delete(dir.resolve("log").resolve("ballot"));
         var text = expectRefusal("ballot", "serve", "--dir", dir.toString());
         assertTrue(text.contains("`bell check`") && text.contains("not copied with the rest")
-                && text.contains("With --join and --rejoin"), text);
+                && text.contains("cannot join again by itself"), text);
     }
 
     @Test

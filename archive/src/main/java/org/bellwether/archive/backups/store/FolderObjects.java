@@ -48,12 +48,27 @@ final class FolderObjects implements ObjectStore {
             if (!Files.isDirectory(root)) throw noRoot();
             throw new ObjectStoreException(
                     "cannot " + action + " " + path + ": " + switch (failed) {
-                        case AccessDeniedException _ -> "permission denied";
+                        case AccessDeniedException _ -> "permission denied" + describeOwner(path);
                         case NoSuchFileException _ -> "it does not exist";
                         case FileSystemException named when named.getReason() != null ->
                             named.getReason();
                         default -> Objects.toString(failed.getMessage(), failed.toString());
                     });
+        }
+    }
+
+    /// The backups can be read only by their owner, and NFS compares the numbers of users.
+    private String describeOwner(Path denied) {
+        try {
+            var relative = root.relativize(denied);
+            var owner = Files.getAttribute(root.resolve(relative.getName(0)), "unix:uid");
+            var own = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+            return owner.equals(own)
+                    ? ""
+                    : "; it belongs to user ID " + owner + ", and this process has " + own
+                            + ". All nodes need the same user ID";
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return "";
         }
     }
 
@@ -122,6 +137,8 @@ final class FolderObjects implements ObjectStore {
     @Override
     public NewObject create(String folder, String name) throws IOException {
         var dir = pathOf(folder);
+        var refusal = ServiceSandbox.refusalOf(attempt("write to", root, root::toRealPath));
+        if (refusal != null) throw new ObjectStoreException(refusal);
         var part = dir
                 .resolve("%s.%x.part".formatted(name, ThreadLocalRandom.current().nextLong()));
         return new NewFile(dir.resolve(name), part, attempt("write to", dir, () -> {

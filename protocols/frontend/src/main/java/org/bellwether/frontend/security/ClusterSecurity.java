@@ -1,5 +1,7 @@
 package org.bellwether.frontend.security;
 
+import java.util.Base64;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.net.InetAddress;
@@ -379,6 +381,12 @@ public final class ClusterSecurity implements AutoCloseable {
     /// with that key.
     public static String nodeToken(Authority authority) {
         return Secrets.sign(authority.privateKey(), "bellwether node");
+    }
+
+    /// Returns the value of the HTTP header that logs in with a [#nodeToken].
+    public static String nodeAuthorization(String token) {
+        return "Basic "
+                + Base64.getEncoder().encodeToString((NODE_USER + ":" + token).getBytes(UTF_8));
     }
 
     @Override

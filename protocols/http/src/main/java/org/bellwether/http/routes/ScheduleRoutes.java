@@ -1,5 +1,12 @@
 package org.bellwether.http.routes;
 
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.bellwether.archive.backups.BackupChecks;
+import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.archive.backups.store.ServiceSandbox;
+import org.bellwether.checks.CheckProbe;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import org.bellwether.api.ClusterView;
@@ -29,9 +36,11 @@ public final class ScheduleRoutes {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final KeyValueStore store;
+    private final Executor loop;
 
-    public ScheduleRoutes(KeyValueStore store) {
+    public ScheduleRoutes(KeyValueStore store, Executor loop) {
         this.store = store;
+        this.loop = loop;
     }
 
     public void addTo(Routes routes) {
@@ -39,6 +48,7 @@ public final class ScheduleRoutes {
         routes.addWithParameters(HttpMethod.PUT, PATH, RouteAccess.ADMIN, this::schedule);
         routes.addWithParameters(HttpMethod.POST, PATH, RouteAccess.ADMIN, this::request);
         routes.addWithParameters(HttpMethod.POST, PATH + "/sync", RouteAccess.ADMIN, this::sync);
+        routes.addWithParameters(HttpMethod.POST, PATH + "/probe", RouteAccess.ADMIN, this::probe);
         routes.addWithParameters(HttpMethod.DELETE, PATH, RouteAccess.ADMIN,
                 exchange -> change(exchange, "off", _ -> null));
     }
@@ -59,6 +69,10 @@ public final class ScheduleRoutes {
         } catch (IllegalArgumentException invalid) {
             throw BadRequest.of(String.valueOf(invalid.getMessage()));
         }
+        var refusal = schedule.to() instanceof ArchiveLocation.Folder(var dir)
+                ? ServiceSandbox.refusalOf(dir)
+                : null;
+        if (refusal != null) throw BadRequest.of(refusal);
         change(exchange, "schedule " + schedule.fields(), BackupNote.scheduling(schedule, store));
     }
 
@@ -76,6 +90,32 @@ public final class ScheduleRoutes {
                 new Parameters(exchange).remainingOptions(store).timeout(),
                 (outcome, note) -> exchange
                         .answer(reply(BackupNote.outcomeOfRequest(store, outcome, note), note)));
+    }
+
+    /// Checks now whether this node could take over the uploads.
+    private void probe(Exchange exchange) {
+        store.awaitCaughtUp(Consistency.LINEARIZABLE,
+                new Parameters(exchange).remainingOptions(store).timeout(), outcome -> {
+                    if (!(outcome instanceof Outcome.Applied)) {
+                        exchange.answer(ProblemResponse.of(outcome));
+                        return;
+                    }
+                    var probe = new BackupChecks(store).locationProbe();
+                    var _ = CompletableFuture
+                            .supplyAsync(
+                                    () -> new JsonObject().with("error", failureOf(probe)).reply(),
+                                    Thread.ofPlatform().daemon().name("backup probe")::start)
+                            .thenAcceptAsync(exchange::answer, loop);
+                });
+    }
+
+    private static @Nullable String failureOf(@Nullable CheckProbe probe) {
+        try {
+            if (probe != null) probe.run();
+            return null;
+        } catch (IOException failed) {
+            return failed.getMessage();
+        }
     }
 
     private void change(Exchange exchange, String detail, BackupNote.Edit edit) {

@@ -50,7 +50,8 @@ public final class LeadershipCommands {
     private static void role(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = ReplicationView.asSeenBy(session.server());
         long offset = ReplicationView.offset(nodes.node().appliedIndex());
-        if (nodes.isMaster()) {
+        // Sentinel clients check with this command that a node is what its Sentinel has said.
+        if (nodes.isLeader()) {
             var replicas = nodes.replicas();
             out.array(3);
             out.bulkString("master");

@@ -67,7 +67,7 @@ public final class BootstrapAttempt {
             case BootstrapReply.NoReply(var detail) when next == 0 ->
                 giveUp("this node does not answer at its advertised address yet: " + detail);
             case BootstrapReply.NoReply(var detail) ->
-                giveUp("all nodes in --join must run, because one may have data: " + detail);
+                giveUp("all listed nodes must run, because one may have data: " + detail);
             case BootstrapReply.InCluster(var detail) when own.hasData() ->
                 giveUp(detail
                         + "; this node has other data, which is older, unless `bell recover` or"
@@ -101,7 +101,7 @@ public final class BootstrapAttempt {
         if (next == 0 && !node.id().equals(own.id()))
             return "is this node's advertised address, but another node answers there";
         if (!node.list().equals(own.list()))
-            return "has another list in --join: " + String.join(",", node.list());
+            return "has another list of nodes: " + String.join(",", node.list());
         if (node.hasData() && !node.id().equals(own.id())) {
             return own.hasData()
                     ? "has data, and so has this node. " + CHOOSE

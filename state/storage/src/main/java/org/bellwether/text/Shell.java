@@ -1,4 +1,4 @@
-package org.bellwether.cli.terminal;
+package org.bellwether.text;
 
 import java.util.regex.Pattern;
 

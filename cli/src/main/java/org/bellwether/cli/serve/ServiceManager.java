@@ -1,0 +1,65 @@
+package org.bellwether.cli.serve;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.bellwether.server.Server;
+import org.slf4j.LoggerFactory;
+
+/// Tells systemd when the start is over, so that restarting one machine after another keeps the
+/// quorum. Does nothing unless the unit has `Type=notify`.
+final class ServiceManager {
+    /// All nodes may be starting, one after another.
+    private static final Duration WITHOUT_LEADER_MAX = Duration.ofSeconds(15);
+    /// Below the unit's `TimeoutStartSec`, after which systemd would kill the node.
+    private static final Duration START_MAX = Duration.ofMinutes(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /// Completes when the service counts as started.
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+    /// Returns the manager of this process.
+    static ServiceManager find() {
+        var manager = new ServiceManager();
+        if (System.getenv("NOTIFY_SOCKET") == null) {
+            manager.reportStarted();
+        } else {
+            var _ = manager.started.completeOnTimeout(null, START_MAX.toSeconds(), TimeUnit.SECONDS)
+                    .thenRun(ServiceManager::send);
+        }
+        return manager;
+    }
+
+    /// For a node that waits for `bell init` or for other nodes, which may be started later.
+    void reportStarted() {
+        started.complete(null);
+    }
+
+    /// Returns once the node serves, or has known no leader for a while.
+    void awaitServing(Server server) {
+        long sawLeaderNanos = System.nanoTime();
+        while (!started.isDone()) {
+            var node = server.view();
+            if (node == null) return;
+            if (node.leader() != null) sawLeaderNanos = System.nanoTime();
+            if (node.notReady() == null
+                    || System.nanoTime() - sawLeaderNanos > WITHOUT_LEADER_MAX.toNanos())
+                reportStarted();
+            else
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /// Java has no datagram sockets for files, which the protocol needs.
+    private static void send() {
+        try {
+            new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+        } catch (IOException missing) {
+            LoggerFactory.getLogger("bell").warn(
+                    "cannot tell systemd that the node has started: {}",
+                    missing.getMessage());
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package org.bellwether.embedded;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.bellwether.api.Address;
+import org.bellwether.frontend.client.NodeHttp;
+import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.server.start.NodeCalls.Unanswered;
+import org.bellwether.server.start.NodeCalls;
+import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.net.http.HttpRequest;
+import javax.net.ssl.SSLHandshakeException;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpRequest.BodyPublishers;
+/// Sends the requests of a starting node to nodes in other processes.
+final class HttpCalls implements NodeCalls, AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// Limit for an answer with its body. [#TIMEOUT] is that for its headers.
+    private static final Duration ANSWER_MAX = TIMEOUT.multipliedBy(2);
+
+    private final NodeHttp http;
+    private final @Nullable String authorization;
+
+    /// Both are null for an open cluster.
+    HttpCalls(@Nullable ClientTls tls, @Nullable String authorization) {
+        this.http = NodeHttp.of(tls, TIMEOUT);
+        this.authorization = authorization;
+    }
+
+    /// An application names one node, so only the first is asked.
+    @Override
+    public Reply send(List<Address> nodes, String method, String target) throws Unanswered {
+        var node = nodes.getFirst();
+        try {
+            var request = HttpRequest.newBuilder(http.uri(node, target)).timeout(TIMEOUT)
+                    .method(method, BodyPublishers.noBody());
+            if (authorization != null) request.header("Authorization", authorization);
+            var response = http.send(request.build(), BodyHandlers.ofByteArray(), ANSWER_MAX);
+            if (response.statusCode() == 400
+                    && new String(response.body(), UTF_8).contains("takes TLS only")) {
+                throw new Unanswered(Unanswered.Kind.FOREIGN, "the cluster is secure: set the token"
+                        + " of `bell invite` with NodeConfig.token", null);
+            }
+            return new Reply(node, response.statusCode(), response.body());
+        } catch (SSLHandshakeException untrusted) {
+            throw new Unanswered(Unanswered.Kind.FOREIGN,
+                    node + " is not a node of the cluster that issued the join token", untrusted);
+        } catch (IOException failed) {
+            throw new Unanswered(Unanswered.Kind.SILENT,
+                    "cannot reach the node at " + node + ": " + failed, failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new Unanswered(Unanswered.Kind.UNUSABLE, "interrupted", interrupted);
+        }
+    }
+
+    @Override
+    public void close() {
+        http.close();
+    }
+}

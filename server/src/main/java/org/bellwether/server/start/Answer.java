@@ -1,0 +1,30 @@
+package org.bellwether.server.start;
+
+import java.util.List;
+import org.bellwether.api.Result;
+import org.bellwether.api.SecurityRecord;
+
+/// What other nodes have answered to the last [StartStep].
+public sealed interface Answer {
+    Answer NONE = new None();
+
+    /// They were not asked yet.
+    record None() implements Answer {}
+
+    /// To [StartStep.Ask].
+    record States(List<PeerState> peers) implements Answer {}
+
+    /// To [StartStep.Survey]: no other listed node has data.
+    record AllEmpty() implements Answer {}
+
+    /// To [StartStep.Join]: the cluster has committed the entry that adds this node.
+    record Admitted(Result.Joined node, SecurityRecord security) implements Answer {}
+
+    /// To [StartStep.Join]: a later attempt may succeed.
+    record NotYet(String why) implements Answer {}
+
+    /// To [StartStep.Join]: no later attempt succeeds.
+    ///
+    /// @param isConflict whether the cluster has refused a valid request
+    record Rejected(String why, boolean isConflict) implements Answer {}
+}

@@ -1,0 +1,241 @@
+package org.bellwether.server.start;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Objects;
+import java.util.UUID;
+import org.bellwether.api.Command;
+import org.bellwether.api.RemovedException;
+import org.bellwether.server.config.ListenCheck;
+import org.bellwether.server.config.PublicAddresses;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.ClaimNote;
+import org.bellwether.server.folder.DamagedFolder;
+import org.bellwether.server.folder.JoinFiles;
+import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.folder.RecoveryAdvice;
+import org.bellwether.server.folder.RemovedFolder;
+import org.bellwether.server.transport.ClaimListener;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+/// Takes the steps that [StartDecision] chooses, until the node runs or is refused.
+///
+/// @param <T> the running node
+public final class NodeStart<T> {
+    private static final Logger log = LoggerFactory.getLogger("bell");
+
+    private final StartOptions options;
+    private final Path dir;
+    private final Performer<T> performer;
+    private Directory directory = new Directory.Empty();
+    private Findings found = Findings.atStart(null);
+    /// Open while the directory is [Directory.Intact].
+    private @Nullable OpenNode open;
+    private @Nullable ServerConfig ofNewNode;
+    private @Nullable UUID nonce;
+    /// The same line twice a second would hide others.
+    private String logged = "";
+
+    private record OpenNode(NodeFolder folder, ServerConfig config) {}
+
+    private NodeStart(StartOptions options, Performer<T> performer) {
+        this.options = options;
+        this.dir = options.dir();
+        this.performer = performer;
+    }
+
+    /// Returns the running node. It may wait for other nodes without a limit.
+    public static <T> T run(StartOptions options, Performer<T> performer) throws StartException {
+        var start = new NodeStart<>(options, performer);
+        try {
+            return start.run();
+        } catch (IOException broken) {
+            throw new StartException("cannot use " + options.dir() + ": " + broken.getMessage(),
+                    broken);
+        } finally {
+            if (start.open != null) start.open.folder().close();
+        }
+    }
+
+    private T run() throws StartException, IOException {
+        found = Findings.atStart(ClaimNote.read(dir));
+        read(false);
+        while (true) {
+            switch (StartDecision.decide(options, directory, found)) {
+                case StartStep.Listen _ -> listen();
+                case StartStep.Ask ask -> ask(ask);
+                case StartStep.Survey _ -> found = found.afterSurvey(performer.survey());
+                case StartStep.Prepare(boolean mayImport) -> prepare(mayImport);
+                case StartStep.Join join -> found = found.with(performer.join(join, joinCommand()));
+                case StartStep.Replace replace -> replace(replace);
+                case StartStep.Create _, StartStep.Restore _ -> {
+                    performer.create();
+                    read(true);
+                }
+                case StartStep.Wait wait -> pause(wait);
+                case StartStep.Refuse refuse -> performer.refuse(refuse);
+                case StartStep.Resume _ -> {
+                    var node = Objects.requireNonNull(open);
+                    open = null;
+                    try {
+                        return performer.resume(node.folder(), node.config());
+                    } catch (StartException refused) {
+                        setDirectory(corruptionBehind(refused));
+                    }
+                }
+            }
+        }
+    }
+
+    /// @param isNew whether this start has put the node there
+    private void read(boolean isNew) throws StartException, IOException {
+        DamagedFolder.finishSettingAside(dir);
+        var damaged = DamagedFolder.withoutLog(dir);
+        if (damaged != null) {
+            setDirectory(corrupt(damaged));
+        } else if (Bootstrap.isNode(dir)) {
+            if (isNew) Files.deleteIfExists(ClaimNote.in(dir));
+            setDirectory(openNode(isNew));
+        } else {
+            if (!options.restores()) Bootstrap.refuseUnfinishedCommand(dir);
+            setDirectory(new Directory.Empty());
+        }
+    }
+
+    private void setDirectory(Directory next) throws StartException {
+        directory = next;
+        found = found.again();
+        performer.onDirectory(next);
+    }
+
+    private Directory openNode(boolean isNew) throws StartException {
+        var config = performer.configOfMember();
+        if (!found.isPrepared()) performer.prepare(false, null);
+        found = found.afterPreparing();
+        try {
+            var folder = NodeFolder.open(config);
+            open = new OpenNode(folder, config);
+            var cluster = folder.cluster();
+            var change = cluster.change();
+            return new Directory.Intact(cluster, isNew,
+                    change == null ? Directory.Listing.A_MEMBER : performer.listingOf(change));
+        } catch (StartException refused) {
+            if (!(refused.getCause() instanceof RemovedException removed)
+                    || removed.successor() != null)
+                return corruptionBehind(refused);
+            var own = RemovedFolder.identify(dir);
+            return new Directory.Removed(own.node(), own.cluster(), refused.getMessage());
+        }
+    }
+
+    /// @throws StartException the given one, if it has another cause, or if the node is a new one
+    private Directory corruptionBehind(StartException refused) throws StartException {
+        var damaged = DamagedFolder.causing(dir, refused);
+        if (damaged == null || nonce != null) throw refused;
+        return corrupt(damaged);
+    }
+
+    private Directory corrupt(DamagedFolder damaged) throws StartException {
+        var cluster = damaged.cluster();
+        PublicAddresses self;
+        try {
+            self = configOfNewNode(true).newNodeAddresses();
+        } catch (StartException unfit) {
+            throw new StartException(
+                    damaged.refusalBecause("of this error: " + unfit.getMessage()));
+        }
+        log.error("{}. If its cluster still counts on this node, and has a quorum without it, the"
+                + " node sets its data aside, and joins as a new one. {}", damaged.problem(),
+                RecoveryAdvice.BY_HAND);
+        return new Directory.Corrupt(damaged, cluster, damaged.node(), self,
+                Files.exists(dir.resolve(JoinFiles.NONCE)));
+    }
+
+    private ServerConfig configOfNewNode() throws StartException {
+        return configOfNewNode(!(directory instanceof Directory.Empty));
+    }
+
+    /// Refuses addresses with which the node could not start, because after a join it is too late.
+    private ServerConfig configOfNewNode(boolean hadNode) throws StartException {
+        if (ofNewNode != null) return ofNewNode;
+        var config = performer.configOfNewNode(hadNode);
+        if (options.proof() != Proof.NONE
+                || hadNode && Files.exists(dir.resolve(AccessFiles.AUTHORITIES)))
+            config = config.withAnyAddress();
+        var _ = config.newNodeAddresses();
+        ListenCheck.refuseIfTaken(config);
+        ofNewNode = config;
+        return config;
+    }
+
+    private void listen() throws StartException, IOException {
+        var config = configOfNewNode();
+        var claim = ClaimListener.listen(Objects.requireNonNull(config.peer()));
+        if (claim != null && directory instanceof Directory.Empty && !claim.equals(found.claim()))
+            ClaimNote.write(dir, claim);
+        found = found.afterListening(claim);
+    }
+
+    private void ask(StartStep.Ask step) throws StartException {
+        if (directory instanceof Directory.Removed) configOfNewNode();
+        var states = new ArrayList<PeerState>();
+        for (var proof : step.proofs())
+            states.addAll(PeerRequests.ask(performer.calls(proof), step.contacts(), proof));
+        found = found.with(new Answer.States(states));
+    }
+
+    private void prepare(boolean mayImport) throws StartException, IOException {
+        var _ = configOfNewNode();
+        performer.prepare(mayImport, found.claim());
+        found = found.afterPreparing();
+        if (Bootstrap.isNode(dir)) read(false);
+    }
+
+    private Command.Join joinCommand() throws StartException {
+        var config = configOfNewNode();
+        var self = config.newNodeAddresses();
+        if (nonce == null) {
+            nonce = directory instanceof Directory.Empty
+                    ? Bootstrap.nonce(config)
+                    : new JoinFiles(dir).nonce();
+        }
+        if (directory instanceof Directory.Corrupt corrupt) directory = corrupt.afterAsking();
+        return new Command.Join(nonce, options.name(), self.peer(), self.http(),
+                config.placement().isStandby());
+    }
+
+    private void replace(StartStep.Replace step) throws StartException, IOException {
+        var node = step.admission().node();
+        if (step.oldData() == StartStep.OldData.DELETE) {
+            log.warn("this node was removed, and has joined again; deleting its old data in {}",
+                    dir);
+            RemovedFolder.erase(dir);
+        } else if (step.oldData() == StartStep.OldData.SET_ASIDE
+                && directory instanceof Directory.Corrupt corrupt) {
+            log.warn("joining as a new node, which needs space for a second copy of the data. The"
+                    + " old one is in {}, which you can delete once this node is ready",
+                    corrupt.damage().setAside(node.cluster()));
+        }
+        Bootstrap.createJoiningNode(dir, node.node(), node.cluster(), node.bootstrap().array(),
+                node.members(), step.admission().security());
+        read(true);
+    }
+
+    private void pause(StartStep.Wait step) throws StartException, IOException {
+        if (!step.reason().equals(logged)) {
+            log.atLevel(directory instanceof Directory.Corrupt || found.claim() != null
+                    ? Level.WARN
+                    : Level.INFO).log("{}", step.reason());
+        }
+        logged = step.reason();
+        found = found.again();
+        if (performer.pause(step)) read(true);
+    }
+}
