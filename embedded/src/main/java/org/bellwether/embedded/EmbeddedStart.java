@@ -138,7 +138,7 @@ final class EmbeddedStart implements Performer<RunningNode>, AutoCloseable {
             var why = String
                     .valueOf((failed.getCause() == null ? failed : failed.getCause()).getMessage());
             return outcome == null || outcome instanceof Outcome.Refused
-                    ? new Answer.Rejected(why, true)
+                    ? new Answer.Rejected(why, Answer.Reason.CONFLICT)
                     : new Answer.NotYet(why);
         }
     }

@@ -74,8 +74,10 @@ record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
                         .ask(Call.of("POST", PATH + "/probe").asRepeatable()));
                 if (probed.get("error") instanceof String error)
                     return node.name() + " could not take over the uploads: " + error;
-            } catch (Failure unreachable) {
-                // The node also checks that by itself, and `bell status` shows the result.
+            } catch (Failure unanswered) {
+                System.err.println("bell: warning: " + node.name()
+                        + " was not checked; `bell status`"
+                        + " shows later whether it could upload: " + unanswered.getMessage());
             }
         }
         return null;

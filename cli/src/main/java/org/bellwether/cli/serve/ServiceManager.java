@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class ServiceManager {
     /// All nodes may be starting, one after another.
     private static final Duration WITHOUT_LEADER_MAX = Duration.ofSeconds(15);
-    /// Below the unit's `TimeoutStartSec`, after which systemd would kill the node.
+    /// A node that cannot catch up must not hold up the machine's boot for good.
     private static final Duration START_MAX = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 

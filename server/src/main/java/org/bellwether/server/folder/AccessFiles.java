@@ -35,6 +35,10 @@ public record AccessFiles(String authorities, String token, @Nullable Address ht
                 ClusterSecurity.nodeToken(settings.authority()), http.port() == 0 ? null : http);
     }
 
+    public static boolean exist(Path dir) {
+        return Files.exists(dir.resolve(AUTHORITIES)) && Files.exists(dir.resolve(TOKEN));
+    }
+
     /// Returns null if there are no such files.
     ///
     /// @throws IOException if they cannot be read, for example by this user

@@ -1,5 +1,8 @@
 package org.bellwether.server.folder;
 
+import org.bellwether.api.Address;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +22,20 @@ public final class ClaimNote {
     }
 
     /// The note is durable when this returns.
-    public static void write(Path dir, Claim claim) throws IOException {
+    ///
+    /// @param peer the address that was dialed
+    public static void write(Path dir, Address peer, Claim claim) throws IOException {
         Folders.create(dir);
-        AtomicFile.replace(in(dir), claim.encode());
+        AtomicFile.replace(in(dir),
+                (peer + " " + new String(claim.encode(), US_ASCII)).getBytes(US_ASCII));
     }
 
-    /// Returns null if there is no note.
-    public static @Nullable Claim read(Path dir) throws IOException {
+    /// Returns null if there is no note about this address.
+    public static @Nullable Claim read(Path dir, Address peer) throws IOException {
         if (!Files.exists(in(dir))) return null;
-        var claim = Claim.decode(Files.readAllBytes(in(dir)));
-        if (claim != null) return claim;
+        var parts = Files.readString(in(dir), ISO_8859_1).split(" ", 2);
+        var claim = Claim.decode(parts[parts.length - 1].getBytes(ISO_8859_1));
+        if (claim != null) return parts[0].equals(peer.toString()) ? claim : null;
         throw new IOException(in(dir) + " is corrupt. Delete it if no other cluster has a member at"
                 + " this node's address");
     }

@@ -238,7 +238,8 @@ public final class NodeFolder implements AutoCloseable {
     public void recordReason(Throwable why) throws IOException {
         if (why instanceof RemovedException removed) DataFolder.writeRemoved(dir, removed);
         if (why instanceof DuplicateNodeException other) DataFolder.writeDuplicate(dir, other);
-        if (why instanceof SecondClusterException second) ClaimNote.write(dir, second.claim());
+        if (why instanceof SecondClusterException second)
+            ClaimNote.write(dir, self().peer(), second.claim());
         if (why instanceof LostEntriesException lost)
             LostEntriesNote.write(dir, identity.cluster(), lost);
     }

@@ -23,8 +23,15 @@ public sealed interface Answer {
     /// To [StartStep.Join]: a later attempt may succeed.
     record NotYet(String why) implements Answer {}
 
-    /// To [StartStep.Join]: no later attempt succeeds.
-    ///
-    /// @param isConflict whether the cluster has refused a valid request
-    record Rejected(String why, boolean isConflict) implements Answer {}
+    /// To [StartStep.Join]: a later attempt is unlikely to succeed.
+    record Rejected(String why, Reason reason) implements Answer {}
+
+    enum Reason {
+        /// No node has got the request, because of its address or certificate.
+        UNREACHED,
+        /// The request or its login is wrong.
+        INVALID,
+        /// The cluster refuses a valid request.
+        CONFLICT
+    }
 }

@@ -23,6 +23,10 @@ public record Findings(@Nullable Claim claim, boolean isPrepared, boolean hasLis
                 heard == null ? last : Answer.NONE);
     }
 
+    public Findings withClaim(@Nullable Claim noted) {
+        return new Findings(noted, isPrepared, hasListened, hasSurveyed, last);
+    }
+
     public Findings afterPreparing() {
         return new Findings(claim, true, hasListened, hasSurveyed, last);
     }

@@ -65,7 +65,6 @@ public final class NodeStart<T> {
     }
 
     private T run() throws StartException, IOException {
-        found = Findings.atStart(ClaimNote.read(dir));
         read(false);
         while (true) {
             switch (StartDecision.decide(options, directory, found)) {
@@ -115,7 +114,7 @@ public final class NodeStart<T> {
         performer.onDirectory(next);
     }
 
-    private Directory openNode(boolean isNew) throws StartException {
+    private Directory openNode(boolean isNew) throws StartException, IOException {
         var config = performer.configOfMember();
         if (!found.isPrepared()) performer.prepare(false, null);
         found = found.afterPreparing();
@@ -123,6 +122,8 @@ public final class NodeStart<T> {
             var folder = NodeFolder.open(config);
             open = new OpenNode(folder, config);
             var cluster = folder.cluster();
+            if (cluster.isAlone())
+                found = found.withClaim(ClaimNote.read(dir, cluster.self().peer()));
             var change = cluster.change();
             return new Directory.Intact(cluster, isNew,
                     change == null ? Directory.Listing.A_MEMBER : performer.listingOf(change));
@@ -167,7 +168,7 @@ public final class NodeStart<T> {
         if (ofNewNode != null) return ofNewNode;
         var config = performer.configOfNewNode(hadNode);
         if (options.proof() != Proof.NONE
-                || hadNode && Files.exists(dir.resolve(AccessFiles.AUTHORITIES)))
+                || hadNode && AccessFiles.exist(dir))
             config = config.withAnyAddress();
         var _ = config.newNodeAddresses();
         ListenCheck.refuseIfTaken(config);
@@ -178,14 +179,26 @@ public final class NodeStart<T> {
     private void listen() throws StartException, IOException {
         var config = configOfNewNode();
         var claim = ClaimListener.listen(Objects.requireNonNull(config.peer()));
-        if (claim != null && directory instanceof Directory.Empty && !claim.equals(found.claim()))
-            ClaimNote.write(dir, claim);
+        if (directory instanceof Directory.Empty) {
+            var self = config.newNodeAddresses().peer();
+            found = found.withClaim(ClaimNote.read(dir, self));
+            // A claim for another name may end soon, as after the reuse of an IP address.
+            if (claim != null && claim.name().equals(options.nameAsFirst())
+                    && !claim.equals(found.claim()))
+                ClaimNote.write(dir, self, claim);
+        }
         found = found.afterListening(claim);
     }
 
     private void ask(StartStep.Ask step) throws StartException {
         if (directory instanceof Directory.Removed) configOfNewNode();
         var states = new ArrayList<PeerState>();
+        // Without its login, a secure node would take every peer for a stranger. Its start writes it.
+        if (directory instanceof Directory.Intact node && node.cluster().isSecure()
+                && step.proofs().contains(Proof.OWN) && !AccessFiles.exist(dir)) {
+            found = found.with(new Answer.States(states));
+            return;
+        }
         for (var proof : step.proofs())
             states.addAll(PeerRequests.ask(performer.calls(proof), step.contacts(), proof));
         found = found.with(new Answer.States(states));
@@ -202,9 +215,12 @@ public final class NodeStart<T> {
         var config = configOfNewNode();
         var self = config.newNodeAddresses();
         if (nonce == null) {
-            nonce = directory instanceof Directory.Empty
-                    ? Bootstrap.nonce(config)
-                    : new JoinFiles(dir).nonce();
+            nonce = switch (directory) {
+                case Directory.Empty _ -> Bootstrap.nonce(config);
+                // Its disk may be full until the old data is deleted.
+                case Directory.Removed removed -> removed.node().uuid();
+                default -> new JoinFiles(dir).nonce();
+            };
         }
         if (directory instanceof Directory.Corrupt corrupt) directory = corrupt.afterAsking();
         return new Command.Join(nonce, options.name(), self.peer(), self.http(),

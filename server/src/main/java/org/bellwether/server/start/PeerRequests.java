@@ -70,15 +70,16 @@ public final class PeerRequests {
             if (reply.status() == 200) return admissionOf(JsonValues.parseObject(reply.body()));
             return TRY_AGAIN.contains(reply.status())
                     ? new Answer.NotYet(problemOf(reply))
-                    : new Answer.Rejected(problemOf(reply), reply.status() == 409);
+                    : new Answer.Rejected(problemOf(reply),
+                            reply.status() == 409 ? Answer.Reason.CONFLICT : Answer.Reason.INVALID);
         } catch (Unanswered none) {
             var why = String.valueOf(none.getMessage());
             return none.kind() == Unanswered.Kind.SILENT
                     ? new Answer.NotYet(why)
-                    : new Answer.Rejected(why, false);
+                    : new Answer.Rejected(why, Answer.Reason.UNREACHED);
         } catch (IllegalArgumentException garbled) {
             return new Answer.Rejected("the answer is not that of a node: " + garbled.getMessage(),
-                    false);
+                    Answer.Reason.INVALID);
         }
     }
 

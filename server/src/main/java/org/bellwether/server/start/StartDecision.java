@@ -66,11 +66,12 @@ public final class StartDecision {
                 options.restores() ? new StartStep.Restore() : new StartStep.Create();
             case Answer.NotYet(var why) -> awaitCluster(options, found, why);
             // A TLS handshake also fails if the other node closes its port to start the cluster.
-            case Answer.Rejected(var why, var _) when options.listsAllNodes() ->
+            case Answer.Rejected(var why, var reason) when options.listsAllNodes()
+                    && reason == Answer.Reason.UNREACHED ->
                 awaitCluster(options, found, why);
-            case Answer.Rejected(var why, boolean isConflict) ->
+            case Answer.Rejected(var why, var reason) ->
                 new StartStep.Refuse("could not join: " + why,
-                        isConflict ? Cause.CONFLICT : Cause.USAGE);
+                        reason == Answer.Reason.CONFLICT ? Cause.CONFLICT : Cause.USAGE);
             default -> new StartStep.Join(options.contacts(), options.proof());
         };
     }
@@ -281,7 +282,10 @@ public final class StartDecision {
                         : null;
     }
 
-    /// The corrupt log may hide a removal. Returns null if the node still has its place.
+    /// The corrupt log may hide a removal. The leader has confirmed these members, and a removal that
+    /// comes later has the same effect as one of the old ID just after the join.
+    ///
+    /// @return null if the node still has its place
     private static @Nullable StartStep refusalOfFormer(Directory.Corrupt corrupt,
             List<Member> members) {
         var id = corrupt.node();

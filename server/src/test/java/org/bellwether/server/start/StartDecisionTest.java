@@ -191,6 +191,14 @@ class StartDecisionTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"UNREACHED, Wait", "INVALID, Refuse", "CONFLICT, Refuse"})
+    void listedNodeExitsIfItsClusterRefusesIt(Answer.Reason reason, String step) {
+        var found = Findings.atStart(null).afterPreparing().with(new Answer.Rejected("no", reason));
+        assertEquals(step, StartDecision.decide(options("second"), new Directory.Empty(), found)
+                .getClass().getSimpleName());
+    }
+
     @Test
     void corruptNodeAtAnotherAddressDoesNotJoin() {
         assertEquals("refuse",

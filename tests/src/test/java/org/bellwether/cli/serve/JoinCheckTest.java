@@ -84,6 +84,14 @@ class JoinCheckTest {
     }
 
     @Test
+    void aSecureNodeWithoutItsLoginAccusesNoContact() throws StartException {
+        create(true, self);
+        create(true, contact);
+        nodes.start(contact);
+        assertServesAlone(start());
+    }
+
+    @Test
     void aProxyWithoutANodeBehindItRefusesNothing() throws Exception {
         create(true, self);
         nodes.start(self).close();

@@ -109,7 +109,7 @@ class ReturningNodesTest {
         while (claim.get() == null)
             claim.set(ClaimListener.listen(first.peer()));
         assertEquals("n1", claim.get().name());
-        ClaimNote.write(first.dir(), claim.get());
+        ClaimNote.write(first.dir(), first.peer(), claim.get());
     }
 
     @Test
@@ -129,6 +129,9 @@ class ReturningNodesTest {
         assertTrue(said.contains("not creating a second cluster") && said.contains("bell invite"),
                 said);
         assertFalse(Bootstrap.isNode(first.dir()));
+
+        var elsewhere = new Founder(first.dir(), "n1", nodes.http(4), nodes.peer(4));
+        assertEquals(nodes.peer(4), starts.start(elsewhere, "--new").self().peer());
     }
 
     @ParameterizedTest

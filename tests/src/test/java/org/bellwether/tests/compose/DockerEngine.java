@@ -1,5 +1,7 @@
 package org.bellwether.tests.compose;
 
+import java.nio.file.Files;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +12,8 @@ import org.bellwether.tests.harness.Sandbox;
 record DockerEngine(Sandbox sandbox) implements AutoCloseable {
     /// @param options of `docker-engine`
     static DockerEngine start(Path dir, String... options) throws IOException {
+        assumeTrue(Files.isDirectory(Path.of("/sys/fs/cgroup/memory")),
+                "not run: it needs cgroups v1");
         return new DockerEngine(Sandbox.start("compose", "docker-engine", dir, options));
     }
 

@@ -180,7 +180,7 @@ class ServiceTest {
         installThree(installation());
         assertContains("whenever the node stops",
                 machines.on(1).refusal("bell backups schedule /var/tmp"));
-        assertContains("All nodes need the same user ID",
+        assertContains("another user ID than",
                 machines.on(1).refusal("bell backups schedule /mnt/backups"));
         assertContains("no backups are scheduled", machines.on(1).refusal("bell backups"));
 

@@ -60,13 +60,13 @@ final class FolderObjects implements ObjectStore {
     /// The backups can be read only by their owner, and NFS compares the numbers of users.
     private String describeOwner(Path denied) {
         try {
-            var relative = root.relativize(denied);
-            var owner = Files.getAttribute(root.resolve(relative.getName(0)), "unix:uid");
+            var ofCluster = root.resolve(root.relativize(denied).getName(0));
             var own = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-            return owner.equals(own)
+            // A service sees the IDs of all other users as 65534.
+            return denied.equals(root) || Files.getAttribute(ofCluster, "unix:uid").equals(own)
                     ? ""
-                    : "; it belongs to user ID " + owner + ", and this process has " + own
-                            + ". All nodes need the same user ID";
+                    : "; it belongs to another user ID than " + own
+                            + ". All nodes need the same one";
         } catch (IOException | UnsupportedOperationException unknown) {
             return "";
         }

@@ -1,5 +1,7 @@
 package org.bellwether.archive.backups.store;
 
+import java.util.Comparator;
+import java.nio.file.InvalidPathException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,23 +15,30 @@ public final class ServiceSandbox {
     /// `PrivateTmp` covers the first two, and `RemoveIPC` the third.
     private static final List<Path> TEMPORARY = Stream.of("/tmp", "/var/tmp", "/dev/shm")
             .map(Path::of).toList();
-    private static final boolean HAS_PRIVATE_TMP = hasPrivateTmp();
+    /// Empty without `PrivateTmp`.
+    private static final List<Path> MOUNT_POINTS = mountPoints();
 
     private ServiceSandbox() {}
 
-    private static boolean hasPrivateTmp() {
-        try (var mounts = Files.lines(Path.of("/proc/self/mountinfo"), ISO_8859_1)) {
-            return mounts.anyMatch(mount -> mount.matches(".*/systemd-private-\\S+ /tmp .*"));
-        } catch (IOException noLinux) {
-            return false;
+    private static List<Path> mountPoints() {
+        try {
+            var mounts = Files.readAllLines(Path.of("/proc/self/mountinfo"), ISO_8859_1);
+            if (mounts.stream()
+                    .noneMatch(mount -> mount.matches(".*/systemd-private-\\S+ /tmp .*")))
+                return List.of();
+            return mounts.stream().map(mount -> Path.of(mount.split(" ", -1)[4])).toList();
+        } catch (IOException | InvalidPathException noLinux) {
+            return List.of();
         }
     }
 
     /// Returns why backups in this directory would not last; null if they would. Reads no file.
     public static @Nullable String refusalOf(Path dir) {
-        return HAS_PRIVATE_TMP && TEMPORARY.stream().anyMatch(dir.normalize()::startsWith)
-                ? "systemd deletes the service's files in " + dir + " whenever the node stops;"
-                        + " choose another directory, and add it to ReadWritePaths"
-                : null;
+        // The operator may have mounted a lasting directory inside a temporary one.
+        return MOUNT_POINTS.stream().filter(dir.normalize()::startsWith)
+                .max(Comparator.comparing(Path::getNameCount)).filter(TEMPORARY::contains)
+                .map(_ -> "systemd deletes the service's files in " + dir + " whenever the node"
+                        + " stops; choose another directory, and add it to ReadWritePaths")
+                .orElse(null);
     }
 }

@@ -1,5 +1,8 @@
 package org.bellwether.http.routes;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -100,18 +103,21 @@ public final class ScheduleRoutes {
                         exchange.answer(ProblemResponse.of(outcome));
                         return;
                     }
-                    var probe = new BackupChecks(store).locationProbe();
+                    var checks = new BackupChecks(store);
+                    var probes = Stream.of(checks.locationProbe(), checks.keyProbe())
+                            .filter(Objects::nonNull).toList();
                     var _ = CompletableFuture
                             .supplyAsync(
-                                    () -> new JsonObject().with("error", failureOf(probe)).reply(),
+                                    () -> new JsonObject().with("error", failureOf(probes)).reply(),
                                     Thread.ofPlatform().daemon().name("backup probe")::start)
                             .thenAcceptAsync(exchange::answer, loop);
                 });
     }
 
-    private static @Nullable String failureOf(@Nullable CheckProbe probe) {
+    private static @Nullable String failureOf(List<CheckProbe> probes) {
         try {
-            if (probe != null) probe.run();
+            for (var probe : probes)
+                probe.run();
             return null;
         } catch (IOException failed) {
             return failed.getMessage();
