@@ -28,6 +28,7 @@ run_in_sandbox() { # DIR "UNSHARE'S OPTIONS" ARGUMENTS…
       "${namespaces[@]}" --kill-child "$0" "$@"
   ) &
   sandbox=$!
+  disown
   printf '#!/bin/sh\nexec nsenter -t %s -m -n --pid=/proc/%s/ns/pid_for_children "$@"\n' $! $! |
     install /dev/stdin "$dir/enter"
   trap end_sandbox EXIT

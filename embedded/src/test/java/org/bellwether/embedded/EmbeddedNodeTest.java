@@ -1,5 +1,7 @@
 package org.bellwether.embedded;
 
+import java.util.concurrent.atomic.AtomicReference;
+import org.bellwether.disk.Folders;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -90,6 +92,35 @@ class EmbeddedNodeTest {
             var third = add(EmbeddedNode.join(config(3).token(token), http));
             assertEquals(VALUE, client(third).get(KEY).join().orElseThrow().value());
         }
+    }
+
+    @Test
+    void nodeWithoutItsLogHeals_andWithoutItsDirectoryCreatesNoSecondCluster() throws Exception {
+        var config = config(1).secure("a good password");
+        var first = add(EmbeddedNode.create(config));
+        for (int number = 2; number <= 3; number++)
+            add(EmbeddedNode.join(config(number).http("127.0.0.1:" + Ports.row(1)), client(first)));
+        Await.until("three voters", () -> voters(first) == 3);
+        client(first).put(KEY, VALUE).join();
+        first.close();
+
+        Folders.delete(dir.resolve("n1/log"));
+        var healed = new AtomicReference<EmbeddedNode>();
+        // A busy machine may miss the short time in which the node listens for the others.
+        Await.until("a start", () -> {
+            try {
+                return healed.compareAndSet(null, add(EmbeddedNode.start(config)));
+            } catch (NodeStartException notDialed) {
+                return false;
+            }
+        });
+        assertEquals(VALUE, client(healed.get()).get(KEY).join().orElseThrow().value());
+        healed.get().close();
+
+        Folders.delete(dir.resolve("n1"));
+        var stopped = assertThrows(Exception.class,
+                () -> add(EmbeddedNode.create(config)).stopped().get(1, TimeUnit.MINUTES));
+        assertTrue(stopped.toString().contains("a second cluster"), stopped::toString);
     }
 
     @Test

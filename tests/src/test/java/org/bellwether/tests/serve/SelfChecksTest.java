@@ -52,12 +52,13 @@ class SelfChecksTest {
             Files.createSymbolicLink(file(node, "backups"), dir.resolve("shared"));
             Files.writeString(file(node, "backups.key"), KEY);
             Files.writeString(file(node, "password"), "a password of the test");
-            Files.writeString(file(node, "conf"), "ca-key-file = ca.key\n");
-            var role = node == 1 ? "--new --voters 1" : "--join " + http(1);
+            Files.writeString(file(node, "conf"), "ca-key-file = ca.key\n"
+                    + (node == 1 ? "" : "join = " + http(1) + "\n"));
+            var role = node == 1 ? " --new --voters 1" : "";
             nodes.add(BellProcess.startIn(List.of("/usr/bin/env", "-C", file(node, "").toString()),
                     ("serve --config conf --admin-password-file password --storage memory --dir "
                             + file(node, "data") + " --http " + http(node) + " --peer 127.0.0.1:"
-                            + (port + 1 + node) + " " + role).split(" ", -1)));
+                            + (port + 1 + node) + role).split(" ", -1)));
             nodes.getLast().awaitLine("serving ");
         }
     }
@@ -90,11 +91,26 @@ class SelfChecksTest {
     }
 
     @Test
+    void joinMustLeadToAMember() throws IOException {
+        var usual = Files.readString(file(2, "conf"));
+        Files.writeString(file(2, "conf"), usual.replace(http(1), "127.0.0.1:" + Ports.row(1)));
+        awaitStatus("n2 could not join", "--join leads to no member", http(1));
+        Files.writeString(file(2, "conf"), usual);
+        awaitNoFailure();
+    }
+
+    @Test
     void nodeThatDoesNotUploadChecksTheKeyAndTheLocation() throws IOException {
         Files.delete(file(1, "backups"));
         Files.createDirectory(file(1, "backups"));
         awaitStatus("\n1 of 1 voter is up");
-        bell(Exit.OK, "backups schedule %sbackups --key-file %<sbackups.key".formatted(LOCAL));
+        var schedule = "backups schedule %sbackups --key-file %<sbackups.key".formatted(LOCAL);
+        var refusal = bell(Exit.UNAVAILABLE, schedule);
+        assertTrue(refusal.contains("n1 could not take over") && refusal.contains("must share"),
+                refusal);
+        assertTrue(bell(Exit.NO, "backups").contains("no backups are scheduled"));
+
+        bell(Exit.OK, schedule + " --no-wait");
         awaitStatus("n1 could not upload", "all nodes must share");
         var said = bell(Exit.OK, "backups");
         assertTrue(said.contains("warning: n1 could not upload"), said);
