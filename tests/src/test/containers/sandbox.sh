@@ -3,7 +3,8 @@
 
 # Runs the calling script again as process 1 of new namespaces, in cgroups below those of the caller, so
 # that its limits still hold. Exits when that process, the caller's parent or SIGTERM ends it, and leaves
-# nothing running. `DIR/enter COMMAND…` runs a command in those namespaces.
+# nothing running. `DIR/enter COMMAND…` runs a command in those namespaces, and `DIR/enter-network`
+# only in their network.
 run_in_sandbox() { # DIR "UNSHARE'S OPTIONS" ARGUMENTS…
   local dir="$1" namespaces controller path parent
   read -ra namespaces <<<"$2"
@@ -31,6 +32,7 @@ run_in_sandbox() { # DIR "UNSHARE'S OPTIONS" ARGUMENTS…
   disown
   printf '#!/bin/sh\nexec nsenter -t %s -m -n --pid=/proc/%s/ns/pid_for_children "$@"\n' $! $! |
     install /dev/stdin "$dir/enter"
+  printf '#!/bin/sh\nexec nsenter -t %s -n "$@"\n' $! | install /dev/stdin "$dir/enter-network"
   trap end_sandbox EXIT
   trap exit TERM INT
   while [ -e "/proc/$PPID" ] && [ -e "/proc/$sandbox" ]; do sleep 1; done

@@ -17,9 +17,10 @@ record DockerEngine(Sandbox sandbox) implements AutoCloseable {
         return new DockerEngine(Sandbox.start("compose", "docker-engine", dir, options));
     }
 
-    /// Returns a shell in which `docker` and `docker compose` use this engine.
+    /// Returns a shell in which `docker` and `docker compose` use this engine, and which reaches its
+    /// published ports.
     BashRunner shellIn(Path project) {
-        return new BashRunner(List.of(), """
+        return new BashRunner(List.of(sandbox.dir() + "/enter-network"), """
                 unset "${!BELL@}" "${!COMPOSE_@}" "${!REDIS@}"
                 PATH='%s/bin':$PATH
                 cd '%s'
