@@ -58,7 +58,7 @@ public final class BackupChecks {
             var archive = new ClusterArchive(objects, cluster, null);
             if (!archive.hasBackupFrom(indexMin)) {
                 throw new IOException("the node cannot find the latest backup in " + location
-                        + ", which all nodes must share; check its mount or credentials");
+                        + ", which all nodes must share");
             }
             archive.tryCreating();
         }

@@ -183,6 +183,9 @@ public final class BackupsCommand implements Runnable {
                         + " `bell ca save ca.key`, so that a restore can keep the CA");
             }
             if (waiting.returnsAtOnce) return;
+            System.out
+                    .println("waiting for the first backup, to check it; if you interrupt this, the"
+                            + " schedule stays unchecked");
             var state = waiting.await(accepted);
             var problem = state.problem();
             boolean isNewPlace = problem == null && !staysInPlace;

@@ -2,7 +2,6 @@ package org.bellwether.cli.serve;
 
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
-import org.bellwether.api.ClusterView;
 import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.server.start.NodeCalls;
@@ -39,7 +38,7 @@ final class NextStart {
         if (running.hasList()) return;
         server.addSelfCheck(SelfCheck.JOIN, () -> {
             checkJoin(server.authorities());
-            checkContacts(server.client(Runnable::run).cluster().join(), server.authorities());
+            checkContacts(server);
         });
     }
 
@@ -63,16 +62,22 @@ final class NextStart {
     }
 
     /// A contact that is no member may be a load balancer, so it is asked.
-    private void checkContacts(ClusterView cluster, List<Authority> authorities)
-            throws IOException {
+    private void checkContacts(Server server) throws IOException {
         var contacts = NodeUrl.addresses(lastValidOptions().join);
-        var members = cluster.members().stream().map(peer -> peer.member().http()).toList();
-        if (contacts.isEmpty() || HostNames.overlap(contacts, members)) return;
-        if (PeerRequests.ask(callsAsMember(authorities), contacts, Proof.OWN).stream()
+        if (contacts.isEmpty()) return;
+        var cluster = server.client(Runnable::run).cluster().join();
+        var self = List.of(server.self().http());
+        var others = cluster.members().stream().map(peer -> peer.member().http())
+                .filter(http -> http.port() != 0 && !self.contains(http)).toList();
+        var wanted = others.isEmpty() ? self : others;
+        if (HostNames.overlap(contacts, wanted)) return;
+        var unknown = contacts.stream().filter(each -> !HostNames.overlap(List.of(each), self))
+                .toList();
+        if (PeerRequests.ask(callsAsMember(server.authorities()), unknown, Proof.OWN).stream()
                 .anyMatch(peer -> cluster.id().equals(peer.cluster())))
             return;
-        throw new IOException("--join leads to no member of its cluster; set it to "
-                + members.stream().map(Address::toString).collect(Collectors.joining(",")));
+        throw new IOException("--join leads to no other member of its cluster, and could be "
+                + wanted.stream().map(Address::toString).collect(Collectors.joining(",")));
     }
 
     /// A client has threads, so it is kept until the CA changes.

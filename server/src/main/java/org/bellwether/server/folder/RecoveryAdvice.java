@@ -27,6 +27,10 @@ public final class RecoveryAdvice {
     private static final String CORRUPT_TABLES = "`bell check` lists the corruption. Start the node"
             + " again: it replaces its data from another node. Without a healthy one, " + SAVE;
 
+    /// For a node that has `--new` by mistake.
+    public static final String JOIN_INSTEAD = "start with --join in place of --new, and if it is"
+            + " secure, with --ca-key-file or a token of `bell invite`";
+
     /// For a damaged log that the node does not replace by itself.
     public static final String BY_HAND = PUT_BACK + ", and start the node again. To join a working"
             + " cluster by hand, " + NEW_NODE + ". If the others have no quorum, keep all"
@@ -71,7 +75,7 @@ public final class RecoveryAdvice {
 
     public static String forSecondCluster(Path dir, Claim claim) {
         return "this node has created a second cluster: " + claim.describe() + ". To join that"
-                + " cluster, move " + dir + " aside, and start with --join; `bell backup --dir`"
+                + " cluster, move " + dir + " aside, and " + JOIN_INSTEAD + "; `bell backup --dir`"
                 + " saves any writes that this node has accepted. To keep this cluster, stop the"
                 + " other one, and delete " + ClaimNote.in(dir);
     }

@@ -152,9 +152,7 @@ public final class NodeStart<T> {
             throw new StartException(
                     damaged.refusalBecause("of this error: " + unfit.getMessage()));
         }
-        log.error("{}. If its cluster still counts on this node, and has a quorum without it, the"
-                + " node sets its data aside, and joins as a new one. {}", damaged.problem(),
-                RecoveryAdvice.BY_HAND);
+        log.error("{}. The node tries to join its cluster again", damaged.problem());
         return new Directory.Corrupt(damaged, cluster, damaged.node(), self,
                 Files.exists(dir.resolve(JoinFiles.NONCE)));
     }
@@ -245,6 +243,8 @@ public final class NodeStart<T> {
     }
 
     private void pause(StartStep.Wait step) throws StartException, IOException {
+        if (logged.isEmpty() && directory instanceof Directory.Corrupt)
+            log.warn("{}", RecoveryAdvice.BY_HAND);
         if (!step.reason().equals(logged)) {
             log.atLevel(directory instanceof Directory.Corrupt || found.claim() != null
                     ? Level.WARN

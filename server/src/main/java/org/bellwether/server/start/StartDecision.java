@@ -88,9 +88,8 @@ public final class StartDecision {
         if (claim == null)
             return found.isPrepared() ? new StartStep.Create() : new StartStep.Prepare(true);
         var said = "not creating a second cluster: " + claim.describe();
-        var advice = ". To join that cluster, start with --join in place of --new, and if it is"
-                + " secure, with --ca-key-file or a token of `bell invite`. If it is gone for good,"
-                + " delete " + ClaimNote.in(options.dir());
+        var advice = ". To join that cluster, " + RecoveryAdvice.JOIN_INSTEAD
+                + ". If it is gone for good, delete " + ClaimNote.in(options.dir());
         // Under another name, the address may only have been reused.
         if (!claim.name().equals(options.nameAsFirst()) || options.proof() == Proof.MISSING
                 || claim.http().port() == 0)
@@ -259,8 +258,9 @@ public final class StartDecision {
 
     private static List<Address> contactsOf(StartOptions options, Directory.Corrupt corrupt,
             @Nullable Claim claim) {
-        var dialing = Stream.ofNullable(claim)
-                .filter(each -> each.cluster().equals(corrupt.cluster())).map(Claim::http);
+        var dialing = claim != null && claim.cluster().equals(corrupt.cluster())
+                ? Stream.of(claim.http())
+                : Stream.<Address>empty();
         return Stream.concat(options.contacts().stream(), dialing).distinct()
                 .filter(node -> node.port() != 0 && !node.equals(corrupt.self().http())).toList();
     }

@@ -26,7 +26,7 @@ public final class ClaimListener {
     /// @throws IOException if the port cannot be opened
     public static @Nullable Claim listen(Address peer) throws IOException {
         if (peer.port() == 0) return null;
-        var first = new AtomicReference<Claim>();
+        var first = new AtomicReference<@Nullable Claim>();
         try (var port = new ServerSocket()) {
             port.setReuseAddress(true);
             port.bind(new InetSocketAddress(peer.host(), peer.port()));

@@ -11,7 +11,7 @@ public enum SelfCheck {
     BACKUP_LOCATION(5, "could not upload backups", "check its mount, permissions or credentials"),
     /// The cluster would accept an empty node with this node's options and files.
     JOIN(5, "could not join again after losing its data",
-            "correct its options or files; `bell ca save` writes the CA's key"),
+            "correct its options or files"),
     /// The configuration file is valid, and so are the files that a start reads.
     RESTART(5, "could not restart", "correct this before the node stops"),
     /// The operator's certificate can be loaded, and no renewal in its chain is overdue.

@@ -93,8 +93,9 @@ class SelfChecksTest {
     @Test
     void joinMustLeadToAMember() throws IOException {
         var usual = Files.readString(file(2, "conf"));
-        Files.writeString(file(2, "conf"), usual.replace(http(1), "127.0.0.1:" + Ports.row(1)));
-        awaitStatus("n2 could not join", "--join leads to no member", http(1));
+        Files.writeString(file(2, "conf"),
+                usual.replace(http(1), http(2) + ",127.0.0.1:" + Ports.row(1)));
+        awaitStatus("n2 could not join", "--join leads to no other member", http(1));
         Files.writeString(file(2, "conf"), usual);
         awaitNoFailure();
     }

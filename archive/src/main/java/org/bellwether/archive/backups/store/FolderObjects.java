@@ -51,7 +51,7 @@ final class FolderObjects implements ObjectStore {
                         case AccessDeniedException _ -> "permission denied" + describeOwner(path);
                         case NoSuchFileException _ -> "it does not exist";
                         case FileSystemException named when named.getReason() != null ->
-                            named.getReason();
+                            named.getReason() + ServiceSandbox.adviceOn(named.getReason());
                         default -> Objects.toString(failed.getMessage(), failed.toString());
                     });
         }

@@ -32,11 +32,18 @@ public final class ServiceSandbox {
         }
     }
 
+    /// Returns what to append to an error of the file system; usually nothing.
+    static String adviceOn(String reason) {
+        return !MOUNT_POINTS.isEmpty() && reason.startsWith("Read-only")
+                ? "; the service needs the directory in ReadWritePaths"
+                : "";
+    }
+
     /// Returns why backups in this directory would not last; null if they would. Reads no file.
     public static @Nullable String refusalOf(Path dir) {
         // The operator may have mounted a lasting directory inside a temporary one.
         return MOUNT_POINTS.stream().filter(dir.normalize()::startsWith)
-                .max(Comparator.comparing(Path::getNameCount)).filter(TEMPORARY::contains)
+                .max(Comparator.comparingInt(Path::getNameCount)).filter(TEMPORARY::contains)
                 .map(_ -> "systemd deletes the service's files in " + dir + " whenever the node"
                         + " stops; choose another directory, and add it to ReadWritePaths")
                 .orElse(null);
