@@ -1,6 +1,5 @@
 package org.bellwether.embedded;
 
-import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.disk.Folders;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -105,17 +104,16 @@ class EmbeddedNodeTest {
         first.close();
 
         Folders.delete(dir.resolve("n1/log"));
-        var healed = new AtomicReference<EmbeddedNode>();
         // A busy machine may miss the short time in which the node listens for the others.
         Await.until("a start", () -> {
             try {
-                return healed.compareAndSet(null, add(EmbeddedNode.start(config)));
+                return nodes.add(EmbeddedNode.start(config));
             } catch (NodeStartException notDialed) {
                 return false;
             }
         });
-        assertEquals(VALUE, client(healed.get()).get(KEY).join().orElseThrow().value());
-        healed.get().close();
+        assertEquals(VALUE, client(nodes.getLast()).get(KEY).join().orElseThrow().value());
+        nodes.getLast().close();
 
         Folders.delete(dir.resolve("n1"));
         var stopped = assertThrows(Exception.class,

@@ -123,7 +123,8 @@ public final class NodeStart<T> {
             open = new OpenNode(folder, config);
             var cluster = folder.cluster();
             if (cluster.isAlone())
-                found = found.withClaim(ClaimNote.read(dir, cluster.self().peer()));
+                found = found.withClaim(
+                        ClaimNote.read(dir, cluster.self().peer(), cluster.self().name()));
             var change = cluster.change();
             return new Directory.Intact(cluster, isNew,
                     change == null ? Directory.Listing.A_MEMBER : performer.listingOf(change));
@@ -179,11 +180,8 @@ public final class NodeStart<T> {
         var claim = ClaimListener.listen(Objects.requireNonNull(config.peer()));
         if (directory instanceof Directory.Empty) {
             var self = config.newNodeAddresses().peer();
-            found = found.withClaim(ClaimNote.read(dir, self));
-            // A claim for another name may end soon, as after the reuse of an IP address.
-            if (claim != null && claim.name().equals(options.nameAsFirst())
-                    && !claim.equals(found.claim()))
-                ClaimNote.write(dir, self, claim);
+            if (claim != null) ClaimNote.write(dir, self, claim);
+            found = found.withClaim(ClaimNote.read(dir, self, options.nameAsFirst()));
         }
         found = found.afterListening(claim);
     }
@@ -212,17 +210,22 @@ public final class NodeStart<T> {
     private Command.Join joinCommand() throws StartException {
         var config = configOfNewNode();
         var self = config.newNodeAddresses();
-        if (nonce == null) {
-            nonce = switch (directory) {
-                case Directory.Empty _ -> Bootstrap.nonce(config);
-                // Its disk may be full until the old data is deleted.
-                case Directory.Removed removed -> removed.node().uuid();
-                default -> new JoinFiles(dir).nonce();
-            };
-        }
+        if (nonce == null) nonce = newNonce(config);
         if (directory instanceof Directory.Corrupt corrupt) directory = corrupt.afterAsking();
         return new Command.Join(nonce, options.name(), self.peer(), self.http(),
                 config.placement().isStandby());
+    }
+
+    private UUID newNonce(ServerConfig config) throws StartException {
+        try {
+            return directory instanceof Directory.Empty
+                    ? Bootstrap.nonce(config)
+                    : new JoinFiles(dir).nonce();
+        } catch (StartException unwritable) {
+            // Its disk may be full until the old data is deleted.
+            if (directory instanceof Directory.Removed) return UUID.randomUUID();
+            throw unwritable;
+        }
     }
 
     private void replace(StartStep.Replace step) throws StartException, IOException {

@@ -1,5 +1,6 @@
 package org.bellwether.server.start;
 
+import java.util.stream.Stream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,11 +94,10 @@ class StartDecisionTest {
             nameless    | rejoin    | wait    | wait    | aside   | aside   | wait      | wait
             """)
     void table(ArgumentsAccessor row) {
-        for (var others : Others.values()) {
-            assertEquals(row.getString(2 + others.ordinal()),
-                    outcome(options(row.getString(1)), directory(row.getString(0)), others),
-                    others.name());
-        }
+        var cells = row.toList().stream().map(String::valueOf).toList();
+        assertEquals(cells.subList(2, cells.size()), Stream.of(Others.values())
+                .map(others -> outcome(options(cells.get(1)), directory(cells.getFirst()), others))
+                .toList());
     }
 
     private static StartOptions options(String spelling) {
@@ -178,7 +178,11 @@ class StartDecisionTest {
                                 new Result.Joined(member(9).id(), cluster, Bytes.EMPTY, members),
                                 SecurityRecord.NONE));
                 case StartStep.Replace replace -> {
-                    return List.of("enter", "delete", "aside").get(replace.oldData().ordinal());
+                    return switch (replace.oldData()) {
+                        case NONE -> "enter";
+                        case DELETE -> "delete";
+                        case SET_ASIDE -> "aside";
+                    };
                 }
                 case StartStep.Refuse refuse when refuse
                         .cause() == StartStep.Refuse.Cause.REMOVAL -> {

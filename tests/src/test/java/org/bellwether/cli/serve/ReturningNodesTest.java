@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
@@ -105,11 +104,11 @@ class ReturningNodesTest {
     /// A busy machine may miss the short time in which a new node listens.
     private void loseDiskAndAwaitClaim() throws IOException {
         Folders.delete(first.dir());
-        var claim = new AtomicReference<Claim>();
-        while (claim.get() == null)
-            claim.set(ClaimListener.listen(first.peer()));
-        assertEquals("n1", claim.get().name());
-        ClaimNote.write(first.dir(), first.peer(), claim.get());
+        Claim claim = null;
+        while (claim == null)
+            claim = ClaimListener.listen(first.peer());
+        assertEquals("n1", claim.name());
+        ClaimNote.write(first.dir(), first.peer(), claim);
     }
 
     @Test
