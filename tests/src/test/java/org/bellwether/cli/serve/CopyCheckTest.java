@@ -51,8 +51,7 @@ class CopyCheckTest {
     }
 
     private void assertRefused(String why, Founder node, boolean isBootstrap, Address... join) {
-        var said = assertThrows(Exception.class, () -> start(node, isBootstrap, join))
-                .getMessage();
+        var said = assertThrows(Exception.class, () -> start(node, isBootstrap, join)).toString();
         assertTrue(said.contains(why), said);
     }
 

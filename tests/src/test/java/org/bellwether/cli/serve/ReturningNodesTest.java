@@ -55,7 +55,9 @@ class ReturningNodesTest {
     private final Starts starts = new Starts();
     private LocalServers nodes;
     private Founder first;
+    @SuppressWarnings("NullAway.Init") // Each test starts its own kind of cluster.
     private Server survivor;
+    @SuppressWarnings("NullAway.Init")
     private NodeId oldId;
 
     @BeforeEach

@@ -40,6 +40,7 @@ class ServiceTest {
     @TempDir
     private Path dir;
     @AutoClose
+    @SuppressWarnings("NullAway.Init") // Each test boots as many as it needs.
     private DebianMachines machines;
 
     @BeforeAll
