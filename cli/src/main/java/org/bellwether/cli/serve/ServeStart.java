@@ -143,6 +143,8 @@ final class ServeStart implements Performer<Server>, AutoCloseable {
     @Override
     public void onDirectory(Directory next) throws StartException {
         directory = next;
+        // A wrong option is reported before the missing node.
+        if (next instanceof Directory.Empty && start.mode() == Mode.RESUME) configOfMember();
         var refusal = next instanceof Directory.Intact node ? steps.refusalOf(node) : null;
         if (refusal != null) throw new StartException(refusal);
     }

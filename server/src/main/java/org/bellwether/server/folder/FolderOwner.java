@@ -33,7 +33,7 @@ public final class FolderOwner implements AutoCloseable {
             .compile("log(\\.new|\\.removed|\\.before-recovery.*)?"
                     + "|(tables|audit|evidence|restoring|join\\.(nonce|reserved|token)|seat|removed|duplicate|listen"
                     + "|copy|redis\\.sha256|admin\\.password|(cluster-file|redis-(options|server))\\.applied"
-                    + "|nodes|secrets\\.adopted|lost-entries|set-aside(\\.new)?|scrub"
+                    + "|claimed|nodes|secrets\\.adopted|lost-entries|set-aside(\\.new)?|scrub"
                     + "|ca\\.pem|node\\.(pid|token|http))(\\..*\\.part)?");
     /// Operators link these to other disks.
     private static final List<String> MOVABLE = List.of(DataFolder.LOG, Tables.FOLDER, "audit");
