@@ -4,7 +4,7 @@ import java.util.List;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
 
-/// What other nodes have answered to the last [StartStep].
+/// The answer of other nodes to the last [StartStep].
 public sealed interface Answer {
     Answer NONE = new None();
 

@@ -7,7 +7,7 @@ import org.bellwether.server.folder.DamagedFolder;
 import org.bellwether.server.folder.FolderCluster;
 import org.jspecify.annotations.Nullable;
 
-/// What a data directory holds.
+/// The state of a data directory.
 public sealed interface Directory {
     /// No node.
     record Empty() implements Directory {}
@@ -35,7 +35,7 @@ public sealed interface Directory {
         }
     }
 
-    /// Whom the contacts name, perhaps by another host name.
+    /// The nodes that the contacts lead to, perhaps by another host name.
     enum Listing {
         /// A member, at its address in the log.
         A_MEMBER,

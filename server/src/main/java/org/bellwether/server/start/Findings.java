@@ -3,7 +3,7 @@ package org.bellwether.server.start;
 import org.bellwether.server.transport.Claim;
 import org.jspecify.annotations.Nullable;
 
-/// What a start has found out so far.
+/// The results of a start's earlier steps.
 ///
 /// @param claim       the latest one, also from an earlier start; null if there was none
 /// @param isPrepared  whether [StartStep.Prepare] is done

@@ -7,7 +7,7 @@ import org.bellwether.api.Member;
 import org.bellwether.raft.Lineage;
 import org.jspecify.annotations.Nullable;
 
-/// What another node says about itself and its cluster.
+/// The state of another node and its cluster, as that node reports it.
 ///
 /// @param problem   why it does not serve; null if it does
 /// @param cluster   null if it does not say, as with [Proof#TOKEN]

@@ -23,7 +23,7 @@ public interface Performer<T> {
 
     NodeCalls calls(Proof proof);
 
-    /// Returns whom the contacts name.
+    /// Compares the contacts with the old and the new addresses.
     default Directory.Listing listingOf(AddressChange change) {
         return Directory.Listing.NOBODY;
     }

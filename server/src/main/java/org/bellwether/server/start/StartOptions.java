@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.api.Address;
 
-/// What the options ask for, however they were spelled.
+/// The options of a start, in one form for all spellings.
 ///
 /// @param name     of a new node; empty if the cluster chooses one
 /// @param contacts the HTTP addresses of `--join` or `--nodes`
@@ -14,9 +14,9 @@ import org.bellwether.api.Address;
 public record StartOptions(Path dir, Mode mode, String name, List<Address> contacts, Place place,
         Proof proof, boolean rejoins, boolean restores) {
 
-    /// What an empty directory becomes.
+    /// The result of a start with an empty directory.
     public enum Mode {
-        /// Nothing.
+        /// An error.
         RESUME,
         /// A cluster of its own: `--new`.
         NEW,

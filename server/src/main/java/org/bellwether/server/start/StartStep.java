@@ -3,7 +3,7 @@ package org.bellwether.server.start;
 import java.util.List;
 import org.bellwether.api.Address;
 
-/// What a starting node does next. Only [Resume] and [Refuse] end the start.
+/// The next step of a starting node. Only [Resume] and [Refuse] end the start.
 public sealed interface StartStep {
     /// Run the node in the directory.
     record Resume() implements StartStep {}
@@ -49,7 +49,7 @@ public sealed interface StartStep {
     /// @param mayImport whether they may become a new cluster
     record Prepare(boolean mayImport) implements StartStep {}
 
-    /// What becomes of the directory's content.
+    /// The handling of the directory's old content.
     enum OldData {
         NONE, DELETE, SET_ASIDE
     }

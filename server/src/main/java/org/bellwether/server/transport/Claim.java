@@ -6,7 +6,7 @@ import org.bellwether.api.ClusterId;
 import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-/// What a member tells a process that has the address of another member, but is not of its cluster.
+/// The message of a member to a process that has the address of another member, but is not of its cluster.
 ///
 /// That process may be the member after the loss of its disk. It has no certificate then, so the
 /// claim has a connection of its own, without TLS. Anyone can forge it: it may keep a new node from
