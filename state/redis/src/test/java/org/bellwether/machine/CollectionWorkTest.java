@@ -1,6 +1,6 @@
 package org.bellwether.machine;
 
-import static org.bellwether.redis.CallingMachine.numbered;
+import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;

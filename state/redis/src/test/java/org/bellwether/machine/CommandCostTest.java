@@ -59,7 +59,7 @@ class CommandCostTest {
             XADD stream MAXLEN ~ 10000 * f V | 13000 | 0.3 | 200
             """)
     void writeStaysCheap(String command, int allocatedMax, double rowsMax, int logBytesMax) {
-        machine.apply(1, Payload.upgrade(RulesVersion.V5, NOW));
+        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, NOW));
         var random = new SplittableRandom(1);
         for (int i = 0; i < ELEMENTS / PER_ENTRY; i++)
             lead(command, random);

@@ -1,11 +1,11 @@
 package org.bellwether.machine;
 
-import static org.bellwether.redis.CallingMachine.numbered;
+import org.bellwether.storage.MemoryStorage;
+import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -17,15 +17,12 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
-import org.bellwether.legacy.EntryRehearsal;
 import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
-import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,8 +36,8 @@ class HeldMemoryTest {
     private static final long HELD_BYTES_MAX = 100_000;
     private static final String LONG = "x".repeat(1_000);
 
-    private final CallingMachine large = new CallingMachine();
-    private final Machine small = new Machine(large.storage, RedisCommands.ALL, LegacyRules.ALL,
+    private final LeadingMachine large = new LeadingMachine();
+    private final Machine small = new Machine(large.tables, RedisCommands.ALL, LegacyRules.ALL,
             RulesVersion.NEWEST,
             Limits.DEFAULT,
             HELD_BYTES_MAX);
@@ -70,7 +67,7 @@ class HeldMemoryTest {
     }
 
     private Outcome readLong(Machine machine, String line) {
-        try (var view = large.storage.view()) {
+        try (var view = large.tables.view()) {
             return machine.prepareRead(view, query(line), Limits.LONG_READ_STEPS_MAX,
                     Limits.LONG_READ_BYTES_MAX, TurnBudget.unlimited()).get();
         }
@@ -78,12 +75,19 @@ class HeldMemoryTest {
 
     @Test
     void aReadEndsWhenItsBudgetHasNoMoreMemory() {
-        try (var view = large.storage.view()) {
+        try (var view = large.tables.view()) {
             var read = large.machine.prepareRead(view, query("SORT_RO list ALPHA LIMIT 0 1"),
                     Limits.LONG_READ_STEPS_MAX, Limits.LONG_READ_BYTES_MAX,
                     TurnBudget.unlimited().withMemory(bytes -> bytes <= HELD_BYTES_MAX));
             assertThrows(TurnOverException.class, read::get);
         }
+    }
+
+    /// Applies an entry of version 4, which has commands in place of mutations.
+    private static Outcome replay(Machine machine, MemoryStorage tables, Command command) {
+        return machine.apply(tables.appliedIndex() + 1,
+                Payload.of(tables.metadata().stamp(), List.of(CommandCodec.encode(command))))
+                .getFirst();
     }
 
     private static void assertOverLimit(Outcome outcome) {
@@ -102,13 +106,11 @@ class HeldMemoryTest {
             "HRANDFIELD hash -200 WITHVALUES", "LPOS same a COUNT 0", "DUMP stream",
             "GEOSEARCH zset FROMLONLAT 1 1 BYRADIUS 1 km COUNT 1", "XPENDING stream group",
             "XINFO STREAM stream FULL"})
-    void aReadThatCollectsTooMuchIsRefused_butNotInAnEntry(String line) {
+    void aReadThatCollectsTooMuchIsRefused_butNotInAReplayedEntry(String line) {
         assertOverLimit(readLong(small, line));
 
         var transaction = new Command.Transaction(List.of(), List.of(query(line)));
-        var now = new Stamp(CallingMachine.START_MILLIS, CallingMachine.START_MILLIS);
-        var applied = small.apply(large.storage.appliedIndex() + 1,
-                Payload.of(now, List.of(CommandCodec.encode(transaction)))).getFirst();
+        var applied = replay(small, large.tables, transaction);
         var outcomes = ((Result.Steps) applied.orThrow().result()).outcomes();
         // An entry with commands has the reply of version 4, which lacks `active-time`.
         if (line.startsWith("XINFO"))
@@ -127,12 +129,12 @@ class HeldMemoryTest {
 
     /// The steps decide which later commands of a transaction are performed, so they are a part of the rules.
     @Test
-    void dumpOfAHashCountsTheStepsOfVersion4() {
-        var machine = new CallingMachine();
+    void replayedDumpOfAHashCountsTheStepsOfVersion4() {
+        var machine = new LeadingMachine();
         for (int from = 0; from < 5_000; from += 1_000)
             machine.say("HSET big " + numbered("f# " + LONG, from, from + 1_000));
 
-        var outcome = machine.apply(
+        var outcome = replay(machine.machine, machine.tables,
                 new Command.Transaction(List.of(), Collections.nCopies(60, query("DUMP big"))));
 
         var steps = ((Result.Steps) outcome.orThrow().result()).outcomes();
@@ -146,35 +148,21 @@ class HeldMemoryTest {
 
     @Test
     void theChecksumIsRightAfterAnEntryHasForgottenAReplacedValue() {
-        var machine = new CallingMachine();
+        var machine = new LeadingMachine();
         var key = Bytes.utf8("page");
         var page = new Command.Put(key, Bytes.utf8(LONG.repeat(100)));
         var note = new Command.Put(key, Bytes.utf8("note"));
         for (var steps : List.<List<Step>>of(List.of(note), List.of(new Command.Delete(key)),
                 List.of(note, page, note), List.of(note, new Command.Clear(), page))) {
-            machine.apply(page);
+            machine.write(page);
 
-            machine.apply(new Command.Transaction(List.of(), steps));
+            machine.write(new Command.Transaction(List.of(), steps));
 
             var sum = new TableChecksum.Sum();
-            try (var view = machine.storage.view()) {
+            try (var view = machine.tables.view()) {
                 view.scan(Bytes.EMPTY, sum);
             }
-            assertEquals(sum.checksum(), machine.storage.metadata().checksum());
+            assertEquals(sum.checksum(), machine.tables.metadata().checksum());
         }
-    }
-
-    @Test
-    void aProgramHasTheLimit_andTheWritesBehindItHaveNone() {
-        var dryRun = new EntryRehearsal(small.dryRun(), small.calls());
-        var outcomes = new ArrayList<Outcome>();
-        dryRun.run((_, draft) -> {
-            outcomes.add(draft.perform(query("SUNION set")));
-            return Bytes.EMPTY;
-        }, Bytes.EMPTY);
-        assertOverLimit(outcomes.getFirst());
-
-        var store = new Command.DefinedCall(Calls.of("SUNIONSTORE", "copy", "set"));
-        assertInstanceOf(Outcome.Applied.class, dryRun.perform(CommandCodec.encode(store)));
     }
 }

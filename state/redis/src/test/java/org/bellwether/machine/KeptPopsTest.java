@@ -1,15 +1,18 @@
 package org.bellwether.machine;
 
+import java.util.Map;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
+import org.junit.jupiter.api.BeforeEach;
+import org.bellwether.redis.Calls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Outcome;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.scope.Take;
-import org.bellwether.redis.CallingMachine;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +20,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the state of popped elements between the pop and their confirmation or return.
 class KeptPopsTest {
-    private final QueueMachine machine = new QueueMachine(RulesVersion.V6);
+    private final QueueMachine machine = new QueueMachine(RulesVersion.NEWEST);
+
+    /// Only the prefix decides which pops are kept.
+    @BeforeEach
+    void turnOffRecognition() {
+        machine.write(new SettingsEdit(Map.of(Setting.REDELIVER_AUTO, "no"))).orThrow();
+    }
 
     private String elements(int database, String key) {
         return machine.read(database, "LRANGE " + key + " 0 -1");
@@ -65,7 +74,7 @@ class KeptPopsTest {
 
     @Test
     void manyPopsReturnInOrder_areNoKeys_andLeaveNoRows() {
-        var jobs = CallingMachine.numbered("#" + "j".repeat(300), 0, 600);
+        var jobs = Calls.numbered("#" + "j".repeat(300), 0, 600);
         machine.play("RPUSH q " + jobs + "; RPOP q 2".repeat(300));
         assertEquals(0, MachineReads.keysIn(machine.leader.machine));
         assertEquals(machine.pops.subList(11, 31),
@@ -94,11 +103,5 @@ class KeptPopsTest {
         assertEquals(9, machine.takes.getFirst().elements());
         assertEquals(Take.Fate.OVER_LIMIT, machine.takes.getFirst().fate());
         assertEquals(KeptTotals.NONE, machine.kept());
-    }
-
-    @Test
-    void olderRulesRefuseTheSetting() {
-        assertEquals(new Outcome.Refused(Machine.needsNewerRules(6, 5)),
-                new QueueMachine(RulesVersion.V5).write(QueueMachine.ENABLE));
     }
 }

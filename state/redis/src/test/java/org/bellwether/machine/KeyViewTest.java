@@ -1,7 +1,6 @@
 package org.bellwether.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -12,17 +11,12 @@ import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyRange;
-import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.Calls;
-import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;
-import org.bellwether.storage.Stamp;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,23 +32,20 @@ class KeyViewTest {
             "ffff42579c1ee706", "ffffff").map(KeyViewTest::hex).toList();
     private static final Bytes LIST = Bytes.utf8("list");
 
-    private final MemoryStorage tables = new MemoryStorage();
-    private final Machine machine = new Machine(tables, RedisCommands.ALL, LegacyRules.ALL);
+    private final LeadingMachine leader = new LeadingMachine();
+    private final MemoryStorage tables = leader.tables;
+    private final Machine machine = leader.machine;
 
     private static Bytes hex(String digits) {
         return Bytes.wrap(HexFormat.of().parseHex(digits));
     }
 
     private void apply(int database, Command.Plain command) {
-        var encoded = CommandCodec.encode(new Command.InDatabase(database, command));
-        assertInstanceOf(Outcome.Applied.class, machine
-                .apply(tables.appliedIndex() + 1, Payload.of(new Stamp(1, 1), List.of(encoded)))
-                .getFirst());
+        leader.write(new Command.InDatabase(database, command)).orThrow();
     }
 
     @BeforeEach
     void fill() {
-        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, new Stamp(1, 1)));
         for (int database = 0; database < 3; database++) {
             for (var key : KEYS)
                 apply(database, new Command.Put(key, key));

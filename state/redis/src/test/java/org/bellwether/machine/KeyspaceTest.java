@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -21,14 +20,9 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
-import org.bellwether.legacy.EntryRehearsal;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.redis.Calls;
-import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
-import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,20 +31,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The rows of collections and databases, whatever the type of a collection is.
 class KeyspaceTest {
-    private static final long NOW = 1_700_000_000_000L;
+    private static final long NOW = LeadingMachine.START_MILLIS;
     private static final Bytes LIST = Bytes.utf8("list");
     private static final Bytes OTHER = Bytes.utf8("other");
     private static final String BLOCK_BYTES = "bytes in the blocks that it changes";
     private static final int ELEMENTS = 2_000;
     private static final String ELEMENT = "e".repeat(200);
 
-    private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
-    private Stamp now = new Stamp(NOW, NOW);
+    private final LeadingMachine leader = new LeadingMachine();
+    private final MemoryStorage storage = leader.tables;
+    private final Machine machine = leader.machine;
 
     @BeforeEach
     void fill() {
-        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, now));
         apply(push("list"));
     }
 
@@ -65,8 +58,14 @@ class KeyspaceTest {
     }
 
     private Outcome apply(Command command) {
+        return leader.write(command);
+    }
+
+    /// Applies an entry of version 4, which has commands. Its limits decide what it has changed.
+    private Outcome replay(Command command) {
         return machine.apply(storage.appliedIndex() + 1,
-                Payload.of(now, List.of(CommandCodec.encode(command)))).getFirst();
+                Payload.of(storage.metadata().stamp(), List.of(CommandCodec.encode(command))))
+                .getFirst();
     }
 
     private String length(int database, String key) {
@@ -77,10 +76,7 @@ class KeyspaceTest {
 
     /// Returns the number of rows when the leader's entries have removed all that is due.
     private long rowsAfterTicks() {
-        do {
-            machine.apply(storage.appliedIndex() + 1,
-                    Payload.expiredKeys(now, storage.expiredKeys(now, Limits.DUE_KEYS_MAX)));
-        } while (machine.catalog().hasGarbage());
+        leader.tickUntilIdle();
         try (var view = storage.view()) {
             var sum = new TableChecksum.Sum();
             view.scan(Bytes.EMPTY, sum);
@@ -109,7 +105,7 @@ class KeyspaceTest {
     @MethodSource("removals")
     void aRemovedCollectionLeavesOnlyTheCatalog(Command removal) {
         apply(removal).orThrow();
-        now = new Stamp(NOW + 5, NOW + 5);
+        leader.elapse(5);
         assertEquals(1, rowsAfterTicks());
         assertEquals(0, MachineReads.keysIn(machine));
     }
@@ -117,7 +113,7 @@ class KeyspaceTest {
     @Test
     void aWriteOverAnExpiredCollectionRemovesItsBlocks() {
         apply(new Command.Expire(LIST, new Expiry.In(5), When.ALWAYS));
-        now = new Stamp(NOW + 5, NOW + 5);
+        leader.elapse(5);
         apply(call("RPUSH", "list", "new"));
         assertEquals(":1", length(0, "list"));
         assertEquals(2, rowsAfterTicks());
@@ -127,8 +123,7 @@ class KeyspaceTest {
     @Test
     void anExpiredCollectionHasNoType_andItsBlocksAreNotRead() {
         apply(new Command.Expire(LIST, new Expiry.In(5), When.ALWAYS));
-        now = new Stamp(NOW + 5, NOW + 5);
-        machine.apply(storage.appliedIndex() + 1, Payload.expiredKeys(now, List.of()));
+        leader.elapse(5);
         long before = machine.lookedUpBytes();
         assertEquals(Result.Absent.ABSENT,
                 machine.read(new Read.Describe(LIST)).orThrow().result());
@@ -164,13 +159,13 @@ class KeyspaceTest {
     }
 
     @Test
-    void aCommandBeyondItsWorkChangesNothing() {
+    void aReplayedCommandBeyondItsWorkChangesNothing() {
         for (int i = 0; i < 110; i++)
             apply(push("list"));
         var before = storage.metadata().checksum();
         assertEquals("steps",
-                exceededUnit(apply(call("SORT", "list", "ALPHA", "STORE", "other"))));
-        assertEquals(BLOCK_BYTES, exceededUnit(apply(call("COPY", "list", "other"))));
+                exceededUnit(replay(call("SORT", "list", "ALPHA", "STORE", "other"))));
+        assertEquals(BLOCK_BYTES, exceededUnit(replay(call("COPY", "list", "other"))));
         assertEquals(before, storage.metadata().checksum());
     }
 
@@ -180,7 +175,7 @@ class KeyspaceTest {
     }
 
     private List<Outcome> stepsOf(List<Step> steps) {
-        var outcome = apply(new Command.Transaction(List.of(), steps));
+        var outcome = replay(new Command.Transaction(List.of(), steps));
         return ((Result.Steps) outcome.orThrow().result()).outcomes();
     }
 
@@ -189,7 +184,7 @@ class KeyspaceTest {
     }
 
     @Test
-    void aTransactionStopsCopyingBeforeItFillsTheHeap_andItsPlainWritesGoOn() {
+    void aReplayedTransactionStopsCopyingBeforeItFillsTheHeap_andItsPlainWritesGoOn() {
         var steps = new ArrayList<Step>();
         for (int i = 0; i < 1_000; i++)
             steps.add(copy(i));
@@ -203,7 +198,7 @@ class KeyspaceTest {
     }
 
     @Test
-    void aBlockCountsOnce_howeverOftenATransactionChangesIt() {
+    void aBlockCountsOnce_howeverOftenAReplayedTransactionChangesIt() {
         // The long field has a block of 100 KB, which each command writes again.
         var field = "x".repeat(100_000);
         apply(call("HSET", "hash", field, "0", "short", "0"));
@@ -212,40 +207,9 @@ class KeyspaceTest {
     }
 
     @Test
-    void allEffectsOfAProgramThatCopiesUntilItIsRefusedAreApplied() {
-        apply(new Command.Delete(LIST));
-        var element = "e".repeat(900_000);
-        apply(call("RPUSH", "list", element, element));
-        var run = new EntryRehearsal(machine.dryRun(now), machine.calls()).run((_, draft) -> {
-            int copies = 0;
-            while (draft.perform(copy(copies)) instanceof Outcome.Applied)
-                copies++;
-            return Bytes.EMPTY;
-        }, Bytes.EMPTY);
-        var effects = Objects.requireNonNull(run.effects(), run.outcome().toString());
-        stepsOf(effects.steps()).forEach(Outcome::orThrow);
-    }
-
-    @Test
-    void aDryRunStopsAtWorkThatIsTooMuchForTheLoop() {
-        for (int i = 0; i < 20; i++)
-            apply(push("list"));
-        var sort = call("SORT", "list", "ALPHA", "STORE", "other");
-        var earlier = new EntryRehearsal(machine.dryRun(now), machine.calls());
-        assertNull(earlier.perform(CommandCodec.encode(sort)));
-        assertTrue(earlier.isSpoiled());
-        var run = new EntryRehearsal(machine.dryRun(now), machine.calls()).run((_, draft) -> {
-            draft.perform(sort);
-            return Bytes.EMPTY;
-        }, Bytes.EMPTY);
-        assertEquals("steps", exceededUnit(run.outcome()));
-        assertInstanceOf(Outcome.Applied.class, apply(sort));
-    }
-
-    @Test
-    void aTransactionRefusesCallsBeyondItsWork() {
+    void aReplayedTransactionRefusesCallsBeyondItsWork() {
         var search = call("LREM", "list", "0", "absent");
-        var result = apply(new Command.Transaction(List.of(), Collections.nCopies(1_000, search)));
+        var result = replay(new Command.Transaction(List.of(), Collections.nCopies(1_000, search)));
         var outcomes = ((Result.Steps) result.orThrow().result()).outcomes();
         assertInstanceOf(Outcome.Applied.class, outcomes.getFirst());
         assertInstanceOf(Outcome.Refused.class, outcomes.getLast());
@@ -276,19 +240,5 @@ class KeyspaceTest {
         assertEquals(1 + ownKeys.size(), MachineReads.keysIn(machine));
         assertEquals(new Result.Output(Bytes.utf8(":" + ELEMENTS + "\r\n")),
                 apply(call("LREM", "list", "0", ELEMENT)).orThrow().result());
-    }
-
-    @Test
-    void theOlderRulesRefuseCalls_butFlushAndDescribe() {
-        var old = new Machine(new MemoryStorage(), RedisCommands.ALL, LegacyRules.ALL);
-        var stamp = new Stamp(NOW, 0);
-        old.apply(1, Payload.upgrade(RulesVersion.V4 - 1, stamp));
-        var refused = old.apply(2, Payload.of(stamp, List.of(CommandCodec.encode(push("list")))));
-        assertTrue(refused.toString().contains("bell upgrade"), refused::toString);
-        assertEquals(
-                new Command.Transaction(List.of(),
-                        List.of(new Read.Get(LIST), new Command.Clear())),
-                LegacyRules.ALL.inCurrentRules(new Command.Transaction(List.of(),
-                        List.of(new Read.Describe(LIST), call("FLUSHDB"))), old));
     }
 }

@@ -22,15 +22,10 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Upload;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.rows.StringPieces;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.redis.Calls;
-import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
-import org.bellwether.storage.Stamp;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Strings that are stored in pieces.
@@ -40,22 +35,12 @@ class LargeStringTest {
     private static final UUID ID = new UUID(1, 2);
     private static final int MIB = Limits.DEFAULT.valueBytesMax();
 
-    private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
-    private Stamp now = new Stamp(1_000, 1_000);
-
-    @BeforeEach
-    void upgrade() {
-        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, now));
-    }
-
-    private Outcome apply(Command command) {
-        return machine.apply(storage.appliedIndex() + 1,
-                Payload.of(now, List.of(CommandCodec.encode(command)))).getFirst();
-    }
+    private final LeadingMachine leader = new LeadingMachine();
+    private final MemoryStorage storage = leader.tables;
+    private final Machine machine = leader.machine;
 
     private Result overwrite(int offset, Bytes bytes) {
-        return apply(new Command.Edit(KEY, new Amendment.Overwrite(offset, bytes))).orThrow()
+        return leader.write(new Command.Edit(KEY, new Amendment.Overwrite(offset, bytes))).orThrow()
                 .result();
     }
 
@@ -83,11 +68,11 @@ class LargeStringTest {
                     ? new Amendment.Append(Bytes.wrap(bytes))
                     : new Amendment.Overwrite(offset, Bytes.wrap(bytes));
             assertEquals(new Result.Amount(model.length),
-                    apply(new Command.Edit(KEY, how)).orThrow().result());
+                    leader.write(new Command.Edit(KEY, how)).orThrow().result());
         }
-        apply(new Command.Copy(KEY, OTHER, true)).orThrow();
+        leader.write(new Command.Copy(KEY, OTHER, true)).orThrow();
         var expected = Bytes.wrap(model);
-        apply(new Command.Delete(KEY, new Condition.ValueIs(expected))).orThrow();
+        leader.write(new Command.Delete(KEY, new Condition.ValueIs(expected))).orThrow();
         assertEquals(expected, get(OTHER));
     }
 
@@ -110,26 +95,25 @@ class LargeStringTest {
         overwrite(MIB, KEY);
         assertEquals(MIB + 1, Machine.largeValueBytes(machine.read(new Read.Get(KEY))));
         assertEquals(MIB + 1,
-                Machine.largeValueBytes(apply(new Command.Delete(KEY, Condition.ALWAYS, true))));
+                Machine.largeValueBytes(
+                        leader.write(new Command.Delete(KEY, Condition.ALWAYS, true))));
         assertEquals(new Outcome.Refused(new Refusal.Arithmetic(Refusal.Fault.NOT_AN_INTEGER)),
-                apply(new Command.Edit(KEY, new Amendment.Add(1))));
+                leader.write(new Command.Edit(KEY, new Amendment.Add(1))));
         assertEquals(MIB + 1, get(KEY).length());
     }
 
     @Test
     void thePiecesOfADeadWriterExpire() {
-        apply(new Upload.Piece(ID, 0, Bytes.wrap(new byte[MIB]))).orThrow();
+        leader.write(new Upload.Piece(ID, 0, Bytes.wrap(new byte[MIB]))).orThrow();
         assertEquals(0, MachineReads.keysIn(machine));
         assertEquals(Revision.NONE, machine.revision());
-        now = new Stamp(100_000, 100_000);
-        machine.apply(storage.appliedIndex() + 1,
-                Payload.expiredKeys(now, storage.expiredKeys(now, 10)));
-        while (machine.catalog().hasGarbage())
-            apply(new Command.Delete(KEY));
+        leader.elapse(100_000);
+        leader.tickUntilIdle();
         assertEquals(1, storage.metadata().keys());
-        assertEquals(new Outcome.Refused(Upload.INCOMPLETE), apply(new Upload.Piece(ID, MIB, KEY)));
         assertEquals(new Outcome.Refused(Upload.INCOMPLETE),
-                apply(new Upload.Finish(ID, MIB + 1, 0, new Command.Put(KEY, Bytes.EMPTY))));
+                leader.write(new Upload.Piece(ID, MIB, KEY)));
+        assertEquals(new Outcome.Refused(Upload.INCOMPLETE),
+                leader.write(new Upload.Finish(ID, MIB + 1, 0, new Command.Put(KEY, Bytes.EMPTY))));
     }
 
     @Test
@@ -147,10 +131,10 @@ class LargeStringTest {
             @Override
             public void jumped(Revision to) {}
         });
-        apply(new Upload.Piece(ID, 0, Bytes.wrap(new byte[MIB]))).orThrow();
-        apply(new Upload.Piece(ID, MIB, KEY)).orThrow();
+        leader.write(new Upload.Piece(ID, 0, Bytes.wrap(new byte[MIB]))).orThrow();
+        leader.write(new Upload.Piece(ID, MIB, KEY)).orThrow();
         assertInstanceOf(Result.Written.class,
-                apply(new Upload.Finish(ID, MIB + 1, 0, new Command.Put(KEY, Bytes.EMPTY)))
+                leader.write(new Upload.Finish(ID, MIB + 1, 0, new Command.Put(KEY, Bytes.EMPTY)))
                         .orThrow().result());
         overwrite(0, KEY);
         assertEquals(List.of(new KeyChange(KeyChange.Kind.SET, KEY, new Revision(1), null),

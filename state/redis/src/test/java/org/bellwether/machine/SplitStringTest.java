@@ -41,7 +41,7 @@ class SplitStringTest {
     private static final List<Integer> LENGTHS = List.of(0, 16_380, 32_768, 65_536, 200_000,
             Limits.DEFAULT.valueBytesMax() - 2);
 
-    private final LeadingMachine leader = new LeadingMachine(RulesVersion.V8, MILLIS);
+    private final LeadingMachine leader = new LeadingMachine(RulesVersion.NEWEST, MILLIS);
     private final Random random = new Random(1);
 
     private static Command.Plain call(String line) {

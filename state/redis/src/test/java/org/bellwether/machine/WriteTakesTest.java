@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.redis.Calls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +14,6 @@ import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.rows.KeptTotals;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
-import org.bellwether.redis.CallingMachine;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WriteTakesTest {
     private static final String MEMBERS = "ZRANGE q 0 -1 WITHSCORES";
 
-    private final QueueMachine machine = new QueueMachine(RulesVersion.V7);
+    private final QueueMachine machine = new QueueMachine(RulesVersion.NEWEST);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -112,7 +112,7 @@ class WriteTakesTest {
 
     @Test
     void manyMembersReturnInSeveralWrites_andLeaveNoRows() {
-        machine.play("ZADD q " + CallingMachine.numbered("# job#", 0, 2_500));
+        machine.play("ZADD q " + Calls.numbered("# job#", 0, 2_500));
         var before = machine.read(0, MEMBERS);
         machine.play("EVAL >ZRANGE q 0 -1, ZREMRANGEBYRANK q 0 -1; RETURN; RETURN");
         assertTrue(machine.hasOnlyRemoved);
@@ -135,7 +135,7 @@ class WriteTakesTest {
 
     @Test
     void theConfirmationOfManyMembersLeavesTheLoop() {
-        machine.play("ZADD q " + CallingMachine.numbered("# j#", 0, 4_000) + "; ZPOPMIN q 4000");
+        machine.play("ZADD q " + Calls.numbered("# j#", 0, 4_000) + "; ZPOPMIN q 4000");
         var entry = machine.leader.open(1_700_000_000_000L, new DirectHost(
                 new Layers(machine.leader.machine, machine.leader.tables),
                 new TurnBudget(100_000, () -> 0, Long.MAX_VALUE)));
@@ -164,12 +164,5 @@ class WriteTakesTest {
         machine.play("RPUSH x a; RPUSH q:tokens t u; LPOP q:tokens");
         machine.play("EVAL >LPOP x, >LPOP q:tokens; RETURN");
         assertEquals("x 1 RETURNED", takes());
-    }
-
-    @Test
-    void olderRulesKeepOnlyPopsOfLists() {
-        var older = new QueueMachine(RulesVersion.V6);
-        older.play("ZADD q 1 a; RPUSH q2 a; ZPOPMIN q; EVAL >LPOP q2");
-        assertEquals(KeptTotals.NONE, older.kept());
     }
 }

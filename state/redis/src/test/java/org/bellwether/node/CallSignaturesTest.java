@@ -6,24 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitForm;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -71,24 +65,6 @@ class CallSignaturesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void callsOfTheReleasedEnumArePerformed() {
-        assertEquals(":1\r\n",
-                reply(write(new Command.Call(RedisCall.of(RedisCommand.HSET, "k", "f", "v")))));
-        var get = new Read.Query(RedisCall.of(RedisCommand.HGET, "k", "f"), 0, 0);
-        assertEquals("$1\r\nv\r\n",
-                reply(replica.store.read(get, Consistency.LINEARIZABLE, TIMEOUT).join()));
-
-        var pop = new BlockingCall(0, RedisCall.of(RedisCommand.BLPOP, "other", "q", "0"))
-                .withKeys(at -> at == 1);
-        var popped = new CompletableFuture<Outcome>();
-        replica.loop.execute(
-                () -> replica.node.store().await(pop, Consistency.LINEARIZABLE, popped::complete));
-        write(new Command.Call(RedisCall.of(RedisCommand.RPUSH, "q", "job"))).orThrow();
-        assertEquals("*2\r\n$1\r\nq\r\n$3\r\njob\r\n", reply(popped.join()));
-    }
-
-    @Test
     void callThatFitsNoDefinitionIsRefused() {
         // An unknown name, too few arguments, and a read that claims to write.
         for (var name : List.of("HPUT", "HSET", "HLEN")) {
@@ -98,26 +74,6 @@ class CallSignaturesTest {
                     assertInstanceOf(Outcome.Refused.class, outcome, name).why());
         }
         assertEquals(":0\r\n", reply(read(Calls.of("HLEN", "k"))));
-    }
-
-    @Test
-    void optionOfVersion5WorksAsARead_andStaysOutOfTheLogOfVersion4(@TempDir Path other)
-            throws Exception {
-        cluster.close();
-        cluster = new LocalCluster(other, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4);
-        cluster.awaitReady();
-        replica = cluster.leader();
-        var add = new Command.DefinedCall(Calls.of("ZADD", "k", "1", "m"));
-        var rank = Calls.of("ZRANK", "k", "m", "WITHSCORE");
-        var outcome = write(
-                new Command.Transaction(List.of(),
-                        List.of(add, new Read.DefinedQuery(rank, 0, 0))));
-        assertInstanceOf(Refusal.Conflict.class,
-                assertInstanceOf(Outcome.Refused.class, outcome).why());
-
-        assertEquals(":1\r\n", reply(write(add)));
-        assertEquals("*2\r\n:0\r\n$1\r\n1\r\n", reply(read(rank)));
     }
 
     private record AnyWrite(String name) implements RedisSignature {

@@ -1,7 +1,8 @@
 package org.bellwether.node;
 
+import org.bellwether.machine.LeadingMachine;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
-import static org.bellwether.redis.CallingMachine.numbered;
+import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -23,7 +24,6 @@ import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.testing.Await;
@@ -54,7 +54,7 @@ class CollectionsOnFaultyDiskTest {
             "XREADGROUP GROUP g c COUNT 2 STREAMS stream >", "XACK stream g 1-1", "XDEL stream 9-1",
             "XTRIM stream MAXLEN 5", "XGROUP DESTROY stream g");
 
-    private final CallingMachine expected = new CallingMachine();
+    private final LeadingMachine expected = new LeadingMachine();
     private LocalCluster cluster;
     private RunningNode node;
 
@@ -96,7 +96,7 @@ class CollectionsOnFaultyDiskTest {
     }
 
     private void applyToBoth(String line) {
-        assertEquals(expected.apply(command(line)).orThrow().result(),
+        assertEquals(expected.write(command(line)).orThrow().result(),
                 assertInstanceOf(Outcome.Applied.class, write(command(line)), line).result(), line);
     }
 
@@ -119,7 +119,7 @@ class CollectionsOnFaultyDiskTest {
     private void awaitRemovalOfUnusedBlocks() {
         expected.tickUntilIdle();
         Await.eagerly("the removal of unused blocks",
-                () -> node.metadata().keys() == expected.storage.metadata().keys());
+                () -> node.metadata().keys() == expected.tables.metadata().keys());
     }
 
     private void restart() throws Exception {
@@ -158,7 +158,7 @@ class CollectionsOnFaultyDiskTest {
         assertTrue(hasExpectedContents());
 
         SHRINKING.forEach(this::applyToBoth);
-        assertEquals(expected.apply(command("BLPOP list 0")).orThrow().result(),
+        assertEquals(expected.write(command("BLPOP list 0")).orThrow().result(),
                 await("BLPOP list 0"));
         applyToBoth("DEL deleted");
         awaitRemovalOfUnusedBlocks();
@@ -169,7 +169,7 @@ class CollectionsOnFaultyDiskTest {
         node.storage.lacksRoom = false;
         var push = command("RPUSH list new");
         Await.eagerly("an accepted write", () -> write(push) instanceof Outcome.Applied);
-        expected.apply(push);
+        expected.write(push);
         restart();
         assertTrue(hasExpectedContents());
     }
@@ -199,7 +199,7 @@ class CollectionsOnFaultyDiskTest {
         restart();
         if (!hasExpectedContents()) {
             assertInstanceOf(Outcome.Unknown.class, doubtful);
-            expected.apply(command(line));
+            expected.write(command(line));
             assertTrue(hasExpectedContents());
         }
         awaitRemovalOfUnusedBlocks();

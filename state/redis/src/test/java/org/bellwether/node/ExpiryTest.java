@@ -19,12 +19,8 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.testing.Await;
@@ -151,14 +147,13 @@ class ExpiryTest {
     void fieldsExpireWithoutAnyWriteAndAfterARestart() throws Exception {
         try (var cluster = cluster(1)) {
             var first = cluster.leader();
-            Await.eagerly("a version with hashes", () -> first.metadata().version() >= 4);
             call(first, "HSETEX", "short PX 50 FIELDS 1 a 1");
             Await.eagerly("only the catalog", () -> first.metadata().keys() == 1);
 
             call(first, "HSETEX", "h EX 90000 FIELDS 1 later 1");
             for (int i = 0; i < 100_000; i += 1000) {
                 call(first, "HSETEX", "h EX 3600 FIELDS 1000 "
-                        + CallingMachine.numbered("f# v", i, i + 1000));
+                        + Calls.numbered("f# v", i, i + 1000));
                 if (i == 50_000) first.flush();
             }
             assertEquals(":100001", call(first, "HLEN", "h"));
@@ -219,18 +214,6 @@ class ExpiryTest {
         Await.eagerly("the new date", () -> Math.abs(cluster.wallMillis()
                 - cluster.leader().metadata().stamp().dateMillis()) < Duration.ofMinutes(10)
                         .toMillis());
-    }
-
-    @Test
-    void commandIsRefusedUntilEveryNodeSupportsIt() throws Exception {
-        try (var cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 1)) {
-            cluster.awaitReady();
-            var refused = assertInstanceOf(Outcome.Refused.class,
-                    write(cluster.leader(), new Command.SetLeaseReads(true)));
-            assertInstanceOf(Refusal.Conflict.class, refused.why());
-            result(write(cluster.leader(), new Command.Put(KEY, KEY)));
-        }
     }
 
     @Test

@@ -2,7 +2,6 @@ package org.bellwether.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests what three nodes know of their queues, and that eviction spares these.
@@ -43,24 +41,24 @@ class KnownQueuesTest {
 
     @TempDir
     private Path folder;
-    @SuppressWarnings("NullAway.Init") // Each test starts it under the rules that it needs.
+    @SuppressWarnings("NullAway.Init") // Each test starts it with the settings that it needs.
     private LocalCluster cluster;
 
-    private void start(int version) throws Exception {
+    private void start() throws Exception {
         cluster = new LocalCluster(folder, RedisCommands.ALL, 3, LocalCluster.STEADY,
-                MaintenanceConfig.DEFAULT, version);
+                MaintenanceConfig.DEFAULT, RulesVersion.NEWEST);
         cluster.awaitReady();
         Await.eagerly("the rules", () -> cluster.nodes().stream()
-                .allMatch(node -> node.metadata().version() == version));
+                .allMatch(node -> node.metadata().version() == RulesVersion.NEWEST));
     }
 
     private void startProtected() throws Exception {
-        start(RulesVersion.NEWEST);
+        start();
         set(Setting.REDELIVER_ALL, "yes");
     }
 
     private void startUnprotected() throws Exception {
-        start(RulesVersion.NEWEST);
+        start();
         set(Setting.REDELIVER_AUTO, "no");
     }
 
@@ -246,28 +244,13 @@ class KnownQueuesTest {
         awaitOnlyKeys("schedule");
     }
 
-    @ParameterizedTest
-    @CsvSource({"6, NONE", "7, REDELIVERY"})
-    void sortedSetShowsItsProtectionBeforeItsFirstJob(int version, String protection)
+    @Test
+    void sortedSetShowsItsProtectionBeforeItsFirstJob()
             throws Exception {
-        start(version);
+        start();
         set(Setting.REDELIVER_PREFIXES, "retry");
         run("ZPOPMIN retry");
         var listed = assertInstanceOf(QueueReport.Listed.class, report(cluster.leader()));
-        assertEquals("retry zset 0 0 0 " + protection, lineOf(listed.queues().getFirst()));
-    }
-
-    @Test
-    void beforeTheUpgradeNothingIsStoredOrSent_andPrefixesProtectSortedSets() throws Exception {
-        start(RulesVersion.V6);
-        set(Setting.REDELIVER_PREFIXES, "q");
-        run("RPUSH jobs a b", "LPOP jobs", "RPUSH q:list a", "ZADD q:zset 1 a", "SADD q:set a");
-        assertEquals(1, assertInstanceOf(QueueReport.Listed.class, report(cluster.leader()))
-                .queues().size());
-        assertTrue(assertInstanceOf(QueueReport.Unavailable.class, report(cluster.replica())).why()
-                .contains("until `bell upgrade`, only the leader"));
-        evictAllThatMayGo();
-        awaitOnlyKeys("q:list", "q:zset");
-        assertEquals(0, storedNotes());
+        assertEquals("retry zset 0 0 0 REDELIVERY", lineOf(listed.queues().getFirst()));
     }
 }

@@ -3,12 +3,9 @@ package org.bellwether.node;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -21,11 +18,8 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.machine.rows.RowKeys;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A list of 6 MB on a real node, under version 4 of the rules, where the leader estimates the work.
+/// A list of 6 MB on a real node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeCollectionsTest {
     private static final int PUSHES = 6;
@@ -46,8 +40,7 @@ class LargeCollectionsTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4);
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 1);
         cluster.awaitReady();
         node = cluster.leader();
     }
@@ -106,35 +99,6 @@ class LargeCollectionsTest {
     void anIdleClusterRemovesTheBlocksOfADeletedCollection() {
         node.store.write(new Command.Delete(Bytes.utf8("list")), TIMEOUT).join().orThrow();
         Await.eagerly("only the catalog is left", () -> node.metadata().keys() == 1);
-    }
-
-    @Test
-    void commandsThatSearchALargeCollectionGetAnEntryEach() {
-        long before = node.lastIndex();
-        var answered = new ArrayList<CompletableFuture<Outcome>>();
-        for (int i = 0; i < 5; i++)
-            answered.add(new CompletableFuture<>());
-        node.loop.execute(() -> answered.forEach(each -> node.node
-                .store()
-                .write(call("LREM", "list", "0", "absent"), TIMEOUT, each::complete)));
-        answered.forEach(each -> assertEquals(":0\r\n", reply(each)));
-        assertTrue(node.lastIndex() - before >= answered.size());
-    }
-
-    @Test
-    void transactionsWithLongRepliesFromASmallSetGetAnEntryEach() {
-        node.store.write(call("SADD", "set", "a"), TIMEOUT).join().orThrow();
-        var draw = new Command.Transaction(List.of(), List
-                .of(new Read.DefinedQuery(Calls.of("SRANDMEMBER", "set", "-9999"), 0, 0)));
-        long before = node.lastIndex();
-        var answered = Stream.generate(CompletableFuture<Outcome>::new).limit(30).toList();
-
-        node.loop.execute(
-                () -> answered
-                        .forEach(each -> node.node.store().write(draw, TIMEOUT, each::complete)));
-
-        answered.forEach(each -> each.join().orThrow());
-        assertTrue(node.lastIndex() - before >= answered.size());
     }
 
     @Test

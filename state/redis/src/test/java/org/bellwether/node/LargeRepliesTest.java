@@ -24,10 +24,8 @@ import org.bellwether.api.Step;
 import org.bellwether.legacy.LegacyRules;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.ReplySplitter.Part;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage.Answer;
 import org.bellwether.transport.PeerMessage.ForwardReply;
@@ -41,8 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Outcomes of forwarded writes that exceed a frame, or together the buffer of a link, under
-/// version 4 of the rules.
+/// Outcomes of forwarded writes that exceed a frame, or together the buffer of a link.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeRepliesTest {
     private static final int MIB = 1 << 20;
@@ -55,8 +52,7 @@ class LargeRepliesTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 2, LocalCluster.STEADY,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4);
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 2);
         cluster.awaitReady();
         replica = cluster.replica();
     }
@@ -91,7 +87,7 @@ class LargeRepliesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"QUORUM", "ALL"})
-    void aReplyAboveAFrameBecomesAnError_andTheOtherRepliesArrive(Ack ack) {
+    void aReplyAboveAFrameArrivesWhole_andSoDoTheOthers(Ack ack) {
         var push = new ArrayList<>(List.of("ids"));
         push.addAll(Collections.nCopies(1_000, "id"));
         var sort = new ArrayList<>(List.of("ids", "BY", "nosort"));
@@ -105,8 +101,8 @@ class LargeRepliesTest {
 
         var steps = ((Result.Steps) outcomes.get(2).orThrow().result().unwrap()).outcomes();
         assertEquals(":1\r\n", reply(steps.getFirst()));
-        assertTrue(reply(steps.getLast()).startsWith("-ERR the command was executed, but its reply"
-                + " of 17000010 bytes does not fit into the limit of 16777120"));
+        assertEquals("*3400000\r\n".length() + 3_400_000 * "$-1\r\n".length(),
+                reply(steps.getLast()).length());
         assertEquals(":2\r\n", reply(outcomes.getLast()));
     }
 

@@ -203,21 +203,4 @@ class LeaderExecutionTest {
         leader.transport.sendFilter = Optional::of;
         assertEqualTables();
     }
-
-    @Test
-    void underVersion4_aTransactionOverALimitIsRefusedWhole(@TempDir Path folder) throws Exception {
-        cluster.close();
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4);
-        cluster.awaitReady();
-        var take = new Command.Transaction(List.of(), List.of(query("LRANGE", "list", "0", "-1"),
-                new Command.Delete(Bytes.utf8("list"))));
-        for (int i = 0; i < 10; i++)
-            write(call("RPUSH", "list", "e".repeat(MIB / 2))).orThrow();
-
-        assertTrue(write(take) instanceof Outcome.Refused(Refusal.OverLimit _));
-        assertEquals("+OK", reply(write(call("LTRIM", "list", "8", "-1"))));
-        assertTrue(write(take).valueBytes() > MIB);
-        assertEquals(":0", reply(read(cluster.leader(), query("LLEN", "list"))));
-    }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.api.Step;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -19,7 +20,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
@@ -30,11 +30,8 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that take longer than one turn of the loop, because each row comes from a slow disk.
 class SlowEntryTest {
-    private static final String VERSION_4 = "version-4";
+    private static final String ON_REPLICA = "on-replica";
     private static final int ELEMENTS = 400;
     /// All blocks together take many times as long as a turn may.
     private static final long READ_NANOS = 300_000;
@@ -56,17 +53,17 @@ class SlowEntryTest {
     private LocalCluster cluster;
     private RunningNode node;
 
-    /// Under version 4, the work is done when the entry is applied, as on a replica.
+    /// A leader does the work when it makes the entry, and a replica when it applies it.
     @BeforeEach
     void start(@TempDir Path folder, TestInfo test) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT,
-                test.getTags().contains(VERSION_4) ? RulesVersion.V4 : RulesVersion.NEWEST);
+        boolean isReplica = test.getTags().contains(ON_REPLICA);
+        cluster = new LocalCluster(folder, RedisCommands.ALL, isReplica ? 2 : 1);
         cluster.awaitReady();
-        node = cluster.leader();
+        node = isReplica ? cluster.replica() : cluster.leader();
         var arguments = new ArrayList<>(List.of("list", "last"));
         arguments.addAll(Collections.nCopies(ELEMENTS, "e".repeat(1_000)));
         write(call("LPUSH", arguments.toArray(String[]::new))).join().orThrow();
+        assertEquals(":" + (ELEMENTS + 1), reply(read("LLEN", "list")));
     }
 
     @AfterEach
@@ -134,24 +131,32 @@ class SlowEntryTest {
         assertEquals(":" + ELEMENTS, reply(removed));
     }
 
-    @Test
-    @Tag(VERSION_4)
-    void anEntryOfManyShortCommandsPausesBetweenThem_andStaysAtomic() {
-        var lengths = new ConcurrentLinkedQueue<Outcome>();
-        var length = new Read.DefinedQuery(Calls.of("LLEN", "list"), 0, 0);
+    /// Makes the disk slow, and gives a task to the loop after the first rows of the next entry.
+    private <T> CompletableFuture<T> afterSomeRows(Supplier<T> task) {
+        var result = new CompletableFuture<T>();
         var reads = new AtomicInteger();
         node.storage.beforeRead = () -> {
             LockSupport.parkNanos(READ_NANOS);
-            if (reads.incrementAndGet() != ELEMENTS / 8) return;
-            node.loop.execute(
-                    () -> node.node.store().read(length, Consistency.LOCAL, TIMEOUT, lengths::add));
+            if (reads.incrementAndGet() == ELEMENTS / 8) result.completeAsync(task, node.loop);
         };
-        var popped = Stream.generate(CompletableFuture<Outcome>::new).limit(ELEMENTS).toList();
-        node.loop.execute(() -> popped.forEach(each -> node.node
-                .store().write(call("LPOP", "list"), TIMEOUT, each::complete)));
-        popped.forEach(each -> each.join().orThrow());
-        assertEquals(":" + (ELEMENTS + 1),
-                reply(CompletableFuture.completedFuture(lengths.remove())));
+        return result.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /// Has the leader pop all elements but one, in one entry.
+    private void popAllButOne() {
+        var pops = new Command.Transaction(List.of(),
+                Collections.nCopies(ELEMENTS, (Step) call("LPOP", "list")));
+        cluster.leader().store.write(pops, TIMEOUT).join().orThrow();
+    }
+
+    @Test
+    @Tag(ON_REPLICA)
+    void anEntryOfManyShortCommandsPausesBetweenThem_andStaysAtomic() {
+        var length = new Read.DefinedQuery(Calls.of("LLEN", "list"), 0, 0);
+        var during = afterSomeRows(() -> node.machine.read(length));
+        popAllButOne();
+
+        assertEquals(":" + (ELEMENTS + 1), reply(during));
         assertEquals(":1", reply(read("LLEN", "list")));
     }
 
@@ -200,16 +205,20 @@ class SlowEntryTest {
     }
 
     @Test
-    @Tag(VERSION_4)
+    @Tag(ON_REPLICA)
     void aNodeThatStopsMeanwhileAppliesTheEntryAtItsNextStart() throws Exception {
+        var before = node.metadata().revision();
         var closed = new CompletableFuture<Void>();
-        var _ = betweenSlices(() -> {
+        var atStop = afterSomeRows(() -> {
+            var applied = node.machine.revision();
             node.node.close(() -> closed.complete(null));
-            return true;
+            return applied;
         });
-        assertInstanceOf(Outcome.Unknown.class, write(REMOVE_ALL).join());
+        popAllButOne();
+        assertEquals(before, atStop.join());
         closed.join();
         node.stop();
+
         cluster.beforeStart = next -> next.storage.beforeRead = () -> LockSupport
                 .parkNanos(READ_NANOS);
         node = cluster.start(node.self);

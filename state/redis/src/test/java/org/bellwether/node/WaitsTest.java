@@ -32,7 +32,6 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
@@ -320,23 +319,6 @@ class WaitsTest {
             leader.stop();
             push(cluster.leader(), waiters.size());
             assertServedInOrder(waiters);
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void olderRules_refuseTheCall_andSendNoNewMessage() throws Exception {
-        try (var cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 3)) {
-            var messages = new AtomicInteger();
-            for (var node : cluster.nodes()) {
-                drop(node, message -> message instanceof PeerMessage.OfWaits
-                        && messages.incrementAndGet() > 0);
-            }
-            var refused = assertInstanceOf(Outcome.Refused.class,
-                    pop(cluster.replica(), "0").outcome.join());
-            assertEquals(Machine.needsNewerRules(4, 3), refused.why());
-            assertEquals(0, messages.get());
         }
     }
 

@@ -1,5 +1,7 @@
 package org.bellwether.redis;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.StoreCall;
 
@@ -10,5 +12,11 @@ public final class Calls {
     public static StoreCall of(String name, String... arguments) {
         return RedisCommands.call(
                 Stream.concat(Stream.of(name), Stream.of(arguments)).toArray(String[]::new));
+    }
+
+    /// Repeats a text for each number, which replaces `#`.
+    public static String numbered(String format, int from, int to) {
+        return IntStream.range(from, to).mapToObj(i -> format.replace("#", Integer.toString(i)))
+                .collect(Collectors.joining(" "));
     }
 }

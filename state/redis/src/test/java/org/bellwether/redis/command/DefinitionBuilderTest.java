@@ -1,5 +1,6 @@
 package org.bellwether.redis.command;
 
+import org.bellwether.machine.LeadingMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -9,7 +10,6 @@ import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
-import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
@@ -35,6 +35,6 @@ class DefinitionBuilderTest {
         assertEquals(new Result.Output(Bytes.utf8(":1\r\n")),
                 command.perform(call, first.inspect(0)));
         assertEquals(new Result.Output(Bytes.utf8(":" + RulesVersion.NEWEST + "\r\n")),
-                command.perform(call, new CallingMachine().machine.inspect(0)));
+                command.perform(call, new LeadingMachine().machine.inspect(0)));
     }
 }

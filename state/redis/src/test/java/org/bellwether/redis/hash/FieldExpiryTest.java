@@ -1,7 +1,9 @@
 package org.bellwether.redis.hash;
 
-import static org.bellwether.redis.CallingMachine.START_MILLIS;
-import static org.bellwether.redis.CallingMachine.numbered;
+import org.bellwether.machine.LeadingMachine;
+import org.bellwether.redis.EventNames;
+import static org.bellwether.machine.LeadingMachine.START_MILLIS;
+import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +14,6 @@ import java.util.SplittableRandom;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
-import org.bellwether.redis.CallingMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,16 +23,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FieldExpiryTest {
     private static final Bytes KEY = Bytes.utf8("h");
 
-    private final CallingMachine node = new CallingMachine();
+    private final LeadingMachine node = new LeadingMachine();
+    private final EventNames heard = new EventNames(node.machine);
 
     private void expect(String reply, String line) {
         assertEquals(reply, node.say(line), line);
     }
 
     private void expect(String reply, String events, String line) {
-        node.events();
+        heard.take();
         expect(reply, line);
-        assertEquals(events, node.events(), line);
+        assertEquals(events, heard.take(), line);
     }
 
     @Test
@@ -87,7 +89,7 @@ class FieldExpiryTest {
         expect("3", "hdel", "HGETEX h EXAT 1 FIELDS 1 c");
         expect("1 null 2", "hdel del", "HGETDEL h FIELDS 3 a a b");
         expect("null", "", "HGETDEL h FIELDS 1 a");
-        assertEquals(1, node.storage.metadata().keys(), "only the catalog");
+        assertEquals(1, node.tables.metadata().keys(), "only the catalog");
     }
 
     @ParameterizedTest
@@ -133,7 +135,7 @@ class FieldExpiryTest {
     @Test
     void keyLosesItsOwnExpiryTimeWithItsLastField() {
         node.say("HSETEX h PX 10 FIELDS 1 a 1");
-        node.apply(new Command.Expire(KEY, new Expiry.At(START_MILLIS + 20),
+        node.write(new Command.Expire(KEY, new Expiry.At(START_MILLIS + 20),
                 Command.Expire.When.ALWAYS));
         node.pass(10);
         expect("null", "HRANDFIELD h");
@@ -156,19 +158,19 @@ class FieldExpiryTest {
         node.say("HSETEX h PX 20 FIELDS 600 " + numbered("g# v", 0, 600));
         node.pass(10);
         node.pass(-10);
-        node.events();
+        heard.take();
         int slices = 0;
         for (; node.tick(); slices++)
             expect("600", "HLEN h");
         assertTrue(slices > 1, slices + " slices");
-        assertTrue(node.events().matches("(hexpired ?)+"));
+        assertTrue(heard.take().matches("(hexpired ?)+"));
         assertEquals(START_MILLIS, node.dateMillis());
         expect("600", "HLEN h");
         node.pass(20);
         node.tick();
-        assertEquals("hexpired del", node.events());
+        assertEquals("hexpired del", heard.take());
         node.tickUntilIdle();
-        assertEquals(1, node.storage.metadata().keys(), "only the catalog");
+        assertEquals(1, node.tables.metadata().keys(), "only the catalog");
     }
 
     @Test
@@ -191,11 +193,11 @@ class FieldExpiryTest {
             node.say("HSET h" + i + " stays 1");
         }
         node.pass(10);
-        node.events();
+        heard.take();
         node.tick();
-        assertTrue(node.events().split(" ", -1).length > 200, "most timers have run");
+        assertTrue(heard.take().split(" ", -1).length > 200, "most timers have run");
         assertTrue(node.tickUntilIdle() > 5, "each has done only a part");
-        assertEquals(301, node.storage.metadata().keys(), "the keys and the catalog");
+        assertEquals(301, node.tables.metadata().keys(), "the keys and the catalog");
     }
 
     @Test
@@ -207,7 +209,7 @@ class FieldExpiryTest {
             expect("1", "HSETEX h PX 10 FIELDS 1 " + i + name + " v");
         node.pass(10);
         node.tickUntilIdle();
-        assertEquals(2, node.storage.metadata().keys(), "the key and the catalog");
+        assertEquals(2, node.tables.metadata().keys(), "the key and the catalog");
     }
 
     @Test
@@ -223,12 +225,12 @@ class FieldExpiryTest {
     @Test
     void timerFollowsItsKey() {
         node.say("HSETEX h PX 10 FIELDS 1 a 1");
-        node.apply(new Command.Copy(KEY, Bytes.utf8("copy"), true));
-        node.apply(new Command.Rename(KEY, Bytes.utf8("moved"), true));
+        node.write(new Command.Copy(KEY, Bytes.utf8("copy"), true));
+        node.write(new Command.Rename(KEY, Bytes.utf8("moved"), true));
         node.say("MOVE moved 3");
         node.pass(10);
         node.tickUntilIdle();
-        assertEquals(1, node.storage.metadata().keys(), "only the catalog");
+        assertEquals(1, node.tables.metadata().keys(), "only the catalog");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.bellwether.redis.hash;
 
-import static org.bellwether.redis.CallingMachine.numbered;
+import org.bellwether.machine.LeadingMachine;
+import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,17 +9,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.TreeMap;
-import org.bellwether.redis.CallingMachine;
 import org.junit.jupiter.api.Test;
 
 /// Scans and random choice, which hashes and sets share.
 class ScanAndChoiceTest {
-    private final CallingMachine node = new CallingMachine();
+    private final LeadingMachine node = new LeadingMachine();
 
     /// kvrocks#1305
     @Test
     void cursorIsANumberThatAnotherNodeContinuesWhileMembersChange() {
-        var nodes = List.of(node, new CallingMachine());
+        var nodes = List.of(node, new LeadingMachine());
         nodes.forEach(each -> each.say("SADD s " + numbered("stays#", 0, 600)));
         var found = new ArrayList<String>();
         long cursor = 0;
@@ -71,7 +71,7 @@ class ScanAndChoiceTest {
 
     @Test
     void allNodesPopTheSameMembersOnce() {
-        var other = new CallingMachine();
+        var other = new LeadingMachine();
         var found = new HashSet<String>();
         for (var each : List.of(node, other))
             each.say("SADD s " + numbered("m#", 0, 2600));

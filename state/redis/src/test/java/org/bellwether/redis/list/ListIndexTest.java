@@ -1,5 +1,6 @@
 package org.bellwether.redis.list;
 
+import org.bellwether.machine.LeadingMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,14 +13,9 @@ import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Draft;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
-import org.bellwether.machine.DirectHost;
-import org.bellwether.machine.Layers;
-import org.bellwether.machine.WriteLimits;
-import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.Calls;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,17 +25,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ListIndexTest {
     /// Runs a script on the leader, and returns its steps.
     private static long run(Consumer<Draft> program) {
-        var tables = new CallingMachine();
-        var layers = new Layers(tables.machine, tables.storage);
-        var limits = new WriteLimits(Limits.DEFAULT.forWritesOf(Limits.WRITE_BYTES_MIN), 1 << 19);
         long[] steps = {0};
-        tables.machine
-                .open(layers, tables.storage.metadata().stamp(), limits, new DirectHost(layers))
-                .get().perform(new Command.Program(Bytes.EMPTY), (_, draft) -> {
-                    program.accept(draft);
-                    steps[0] = draft.steps();
-                    return Bytes.EMPTY;
-                }).orThrow();
+        new LeadingMachine().write(new Command.Program(Bytes.EMPTY), (_, draft) -> {
+            program.accept(draft);
+            steps[0] = draft.steps();
+            return Bytes.EMPTY;
+        }).orThrow();
         return steps[0];
     }
 

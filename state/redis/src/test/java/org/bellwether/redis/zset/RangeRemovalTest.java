@@ -1,6 +1,8 @@
 package org.bellwether.redis.zset;
 
-import static org.bellwether.redis.CallingMachine.numbered;
+import org.bellwether.machine.LeadingMachine;
+import org.bellwether.redis.EventNames;
+import static org.bellwether.redis.Calls.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +13,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.redis.CallingMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RangeRemovalTest {
     private static final Bytes KEY = Bytes.utf8("z");
 
-    private final CallingMachine node = new CallingMachine();
+    private final LeadingMachine node = new LeadingMachine();
+    private final EventNames heard = new EventNames(node.machine);
 
     private void expect(Object reply, String line) {
         assertEquals(reply.toString(), node.say(line), line);
@@ -33,7 +35,7 @@ class RangeRemovalTest {
     }
 
     private long rows() {
-        return node.storage.metadata().keys();
+        return node.tables.metadata().keys();
     }
 
     @Test
@@ -50,14 +52,14 @@ class RangeRemovalTest {
         expect("m0 m7 m8 m2498 m2499", "ZRANGE z 0 -1");
         expect(2, "ZRANK z m8");
         expect("0 m8 8", "ZSCAN z 0 COUNT 9999 MATCH m8*");
-        node.apply(new Command.Copy(KEY, Bytes.utf8("copy"), true));
-        node.apply(new Command.Rename(KEY, Bytes.utf8("moved"), true));
+        node.write(new Command.Copy(KEY, Bytes.utf8("copy"), true));
+        node.write(new Command.Rename(KEY, Bytes.utf8("moved"), true));
 
-        node.events();
+        heard.take();
         var revision = node.machine.revision();
         assertTrue(node.tickUntilIdle() > 0);
         assertEquals(revision, node.machine.revision(), "a sweep is no change");
-        assertEquals("", node.events());
+        assertEquals("", heard.take());
         expect("0 5 8 null", "ZMSCORE copy m0 m7 m8 m9");
         expect(5, "ZCARD moved");
         assertTrue(rows() < 10, rows() + " rows");
@@ -68,9 +70,9 @@ class RangeRemovalTest {
     void staleEntriesGoWithTheLastMember(String removal) {
         fill(2500);
         expect(2499, "ZREMRANGEBYRANK z 1 -1");
-        node.events();
+        heard.take();
         node.say(removal);
-        assertTrue(node.events().endsWith(" del"));
+        assertTrue(heard.take().endsWith(" del"));
         node.tickUntilIdle();
         assertEquals(1, rows(), "only the catalog");
     }
