@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The `ACL` commands.
 @Timeout(120)
-class AclTest extends FakeNodeFixture {
+class AclTest extends NodeFixture {
     private static final List<String> RULES = List.of("~*", "~k*", "~other*", "%R~k*", "%W~k*",
             "%R~*", "%W~*", "&*", "&k*", "resetkeys", "resetchannels", "+@all", "+@all", "-@all",
             "+@read", "-@read", "+@write", "-@write", "+@pubsub", "-@pubsub", "-@admin",
@@ -63,7 +63,7 @@ class AclTest extends FakeNodeFixture {
     }
 
     private User stored(String name) throws Exception {
-        var settings = SecuritySettings.of(node.store(FakeStore::security));
+        var settings = SecuritySettings.of(node.security());
         return Objects.requireNonNull(Objects.requireNonNull(settings).user(name));
     }
 
@@ -135,11 +135,6 @@ class AclTest extends FakeNodeFixture {
         }
     }
 
-    @Test
-    void singleCommandsNeedTheNewestRules() throws IOException {
-        assertTrue(client.say("ACL SETUSER anne +get").toString().contains("bell upgrade"));
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = ';',
             textBlock = """
@@ -154,7 +149,6 @@ class AclTest extends FakeNodeFixture {
                     ~celery ~*:jobs &room-? +@all; get celery, set a:jobs 1, publish room-1 m; get celery2, get jobs, publish room-10 m, dbsize
                     """)
     void rulesOfRedisDecide(String rules, String allowed, String refused) throws Exception {
-        node.store(store -> store.claimsVersion5 = true);
         try (var anne = userWith(rules)) {
             assertAllowed(anne, true, allowed);
             assertAllowed(anne, false, refused);
@@ -166,7 +160,6 @@ class AclTest extends FakeNodeFixture {
 
     @Test
     void userThatMayOnlyPublishHearsOnlySentinel() throws Exception {
-        node.store(store -> store.claimsVersion5 = true);
         try (var anne = userWith("&* +publish")) {
             anne.say("PSUBSCRIBE *");
             client.say("PUBLISH secrets x");
@@ -177,7 +170,6 @@ class AclTest extends FakeNodeFixture {
 
     @Test
     void userWithPatternsSeesOnlyItsKeysAndItsConnections() throws Exception {
-        node.store(store -> store.claimsVersion5 = true);
         client.say("MSET a:jobs 1 a:secret 1 celery 1 celery2 1 z:jobs 1");
         try (var anne = userWith("~celery ~*:jobs +@all")) {
             assertEquals(List.of("a:jobs", "celery", "z:jobs"), anne.say("KEYS *"));
@@ -239,7 +231,7 @@ class AclTest extends FakeNodeFixture {
 
     @Test
     void clusterWithoutUsersHasDefault() throws Exception {
-        try (var open = new FakeNode(); var anybody = open.connect()) {
+        try (var open = new RealNode(); var anybody = open.connect()) {
             assertEquals(List.of("user default on nopass ~* &* +@all"), anybody.say("ACL LIST"));
             assertTrue(anybody.say("ACL SETUSER app on").toString().contains("`bell secure`"));
             assertEquals(64, anybody.say("ACL GENPASS").toString().length());
@@ -262,7 +254,7 @@ class AclTest extends FakeNodeFixture {
     void repliesAreThoseOfRedis(@TempDir Path dir) throws Exception {
         try (var redis = new RealRedis(dir);
                 var theirs = redis.connect();
-                var open = new FakeNode();
+                var open = new RealNode();
                 var anybody = open.connect()) {
             expectSame(theirs, anybody,
                     """

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 
 /// Blocking commands on a node.
 class BlockingTest extends BlockingContract {
-    private FakeNode node;
+    private RealNode node;
 
     @BeforeAll
     void start() throws Exception {
-        node = new FakeNode();
+        node = new RealNode();
     }
 
     @AfterAll
@@ -47,7 +47,7 @@ class BlockingTest extends BlockingContract {
 
     @Test
     void userThatLosesTheRight_isUnblocked_andAStoppingNodeClosesWithoutAnError() throws Exception {
-        try (var secure = new FakeNode();
+        try (var secure = new RealNode();
                 var admin = secure.connect();
                 var app = secure.connect()) {
             secure.set(UsersTest.with(UsersTest.ADMIN));
@@ -69,7 +69,7 @@ class BlockingTest extends BlockingContract {
     @Test
     @Tag("long")
     void formerLeaderThatFindsNoLeader_closesWithoutAnError() throws Exception {
-        try (var own = new FakeNode();
+        try (var own = new RealNode();
                 var waiter = own.connect();
                 var idle = own.connect();
                 var subscriber = own.connect();
@@ -78,10 +78,10 @@ class BlockingTest extends BlockingContract {
             ofSentinel.say("SUBSCRIBE +switch-master");
             waiter.line("BLPOP q 0");
             Await.eagerly("a blocked client", () -> blockedClients(idle) == 1);
-            own.store(store -> {
-                store.leads = false;
-                store.leaderServes = false;
-                return store;
+            own.cluster(it -> {
+                it.leads = false;
+                it.leaderServes = false;
+                return it;
             });
             waiter.assertEnded();
             idle.assertEnded();
@@ -93,7 +93,7 @@ class BlockingTest extends BlockingContract {
     @Test
     @Tag("long")
     void idleTimeout_sparesABlockedClient() throws Exception {
-        try (var own = new FakeNode(); var waiter = own.connect(); var idle = own.connect()) {
+        try (var own = new RealNode(); var waiter = own.connect(); var idle = own.connect()) {
             assertEquals("+OK", idle.say("CONFIG SET timeout 1"));
             assertEquals("null array", waiter.say("BLPOP q 3"));
             idle.assertEnded();

@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +36,7 @@ class BusyClusterTest {
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        ports = new RespCluster(dir, RulesVersion.NEWEST);
+        ports = new RespCluster(dir);
         leader = ports.cluster.leader();
         replica = ports.cluster.replica();
         admin = ports.connect(leader);

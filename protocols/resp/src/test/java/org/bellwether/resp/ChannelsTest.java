@@ -32,13 +32,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class ChannelsTest {
     private static final String NO_MEMORY = "-ERR the channels and patterns of a connection take at most";
-    private FakeNode node;
+    private RealNode node;
     private RespClient listener;
     private RespClient speaker;
 
     @BeforeEach
     void start() throws Exception {
-        node = new FakeNode();
+        node = new RealNode();
         listener = node.connect();
         speaker = node.connect();
     }
@@ -147,9 +147,9 @@ class ChannelsTest {
                 .line("EXEC");
         for (var reply : List.of("+OK", "+QUEUED", "+QUEUED", "+QUEUED", "+QUEUED"))
             assertEquals(reply, speaker.read());
-        assertEquals(List.of("+OK", 1L, 1L, "1"), speaker.read());
         assertEquals(List.of("push", "message", "c", "x"), speaker.read());
         assertEquals(List.of("push", "message", "c", "y"), speaker.read());
+        assertEquals(List.of("+OK", 1L, 1L, "1"), speaker.read());
     }
 
     @Test
@@ -198,13 +198,13 @@ class ChannelsTest {
         listener.say("HELLO 3");
         var names = Stream.concat(Stream.of("SUBSCRIBE"),
                 IntStream.range(0, 60_000).mapToObj(i -> "c" + i)).toArray(String[]::new);
-        var usual = FakeNode.BOUNDS;
+        var usual = RealNode.BOUNDS;
         var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(),
                 usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(), 32 << 20,
                 usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout(),
                 usual.timeout());
-        try (var small = new FakeNode(RespConfig.DEFAULT, bounds); var client = small.connect()) {
+        try (var small = new RealNode(RespConfig.DEFAULT, bounds); var client = small.connect()) {
             assertTrue(client.call(names).toString().startsWith(NO_MEMORY));
             assertEquals(List.of(), client.say("PUBSUB CHANNELS"));
             client.send(Arrays.copyOf(names, 10_001));
@@ -393,7 +393,7 @@ class ChannelsTest {
             sent += message.length();
             assertTrue(sent < 1L << 30, "no bound");
         }
-        assertTrue(sent >= FakeNode.BOUNDS.unsentBytesMax(), "cut off after " + sent);
+        assertTrue(sent >= RealNode.BOUNDS.unsentBytesMax(), "cut off after " + sent);
         expect("+PONG", speaker, "PING");
     }
 
@@ -403,7 +403,7 @@ class ChannelsTest {
         node.hold();
         speaker.line("SET a 1");
         node.awaitHeld(1);
-        node.store(store -> store.leads = false);
+        node.cluster(it -> it.leads = false);
         node.letGo();
         assertEquals("+OK", speaker.read());
         expect(1L, speaker, "PUBLISH c 1");

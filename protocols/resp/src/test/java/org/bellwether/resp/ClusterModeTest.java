@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests the port for Redis Cluster clients: `CLUSTER` and the redirection to the leader.
 @Timeout(120)
-class ClusterModeTest extends FakeNodeFixture {
+class ClusterModeTest extends NodeFixture {
     private static final String CRC_OF_K = "7629";
 
     @Override
-    FakeNode newNode() throws Exception {
-        return FakeNode.forClusterClients();
+    RealNode newNode() throws Exception {
+        return RealNode.forClusterClients();
     }
 
     private void expect(Object reply, String line) throws Exception {
@@ -25,7 +25,7 @@ class ClusterModeTest extends FakeNodeFixture {
     }
 
     private void leads(boolean leads) throws Exception {
-        node.store(store -> store.leads = leads);
+        node.cluster(it -> it.leads = leads);
     }
 
     @Test
@@ -67,14 +67,14 @@ class ClusterModeTest extends FakeNodeFixture {
         expect("null", "GET k");
         expect("+OK", "CLIENT READS DEFAULT");
         expect("null", "GET k");
-        assertEquals(List.of("Linearizable", "Local"), node.store(it -> List.copyOf(it.asked)));
+        assertEquals(List.of("Linearizable", "Local"), node.asked());
     }
 
     @Test
     void withoutALeaderTheClusterIsDown() throws Exception {
-        node.store(store -> {
-            store.leads = false;
-            store.hasLeader = false;
+        node.cluster(it -> {
+            it.leads = false;
+            it.hasLeader = false;
             return true;
         });
         expect("-CLUSTERDOWN The cluster is down", "SET k 1");
@@ -89,8 +89,8 @@ class ClusterModeTest extends FakeNodeFixture {
         leads(false);
         var second = new NodeId(new UUID(7, 2));
         Await.eagerly("the leader check", () -> second.equals(node.lastLeader()));
-        node.store(store -> {
-            store.hasLeader = false;
+        node.cluster(it -> {
+            it.hasLeader = false;
             return true;
         });
         assertEquals("10.0.0.2", master());
@@ -104,8 +104,8 @@ class ClusterModeTest extends FakeNodeFixture {
         assertTrue(info.containsAll(List.of("cluster_state:fail", "cluster_slots_assigned:16384",
                 "cluster_slots_ok:0", "cluster_slots_fail:16384")), info::toString);
         leads(true);
-        node.store(store -> {
-            store.hasLeader = true;
+        node.cluster(it -> {
+            it.hasLeader = true;
             return true;
         });
         assertEquals("10.0.0.1", master());
@@ -193,7 +193,7 @@ class ClusterModeTest extends FakeNodeFixture {
 
     @Test
     void clusterCommandsFailOnAStandalonePort() throws Exception {
-        try (var plain = new FakeNode(); var other = plain.connect()) {
+        try (var plain = new RealNode(); var other = plain.connect()) {
             for (var line : List.of("CLUSTER SLOTS", "CLUSTER COUNTKEYSINSLOT 1", "CLUSTER INFO"))
                 assertEquals("-ERR This instance has cluster support disabled", other.say(line));
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// The permissions that the commands on collections need for each of their keys.
 @Timeout(60)
-class CollectionPermissionsTest extends FakeNodeFixture {
+class CollectionPermissionsTest extends NodeFixture {
 
     /// A key `R` is read, `W` is written, and `B` is both.
     static final List<String> REQUESTS = CommandPermissionsTest

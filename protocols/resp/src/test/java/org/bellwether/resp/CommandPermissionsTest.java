@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /// Runs every command of the table with every set of permissions. A new command needs a line here,
 /// or in [CollectionPermissionsTest].
 @Timeout(120)
-class CommandPermissionsTest extends FakeNodeFixture {
+class CommandPermissionsTest extends NodeFixture {
     /// Requests by the permissions that they need. Their keys and channels begin with `k`.
     static final Map<Set<Permission>, String> REQUESTS = Map.of(Set.of(),
             """
@@ -180,9 +180,11 @@ class CommandPermissionsTest extends FakeNodeFixture {
             assertEquals(!mayRun, client.say(request).toString().startsWith("-NOPERM"), request);
             client.say("DISCARD");
         }
-        var reply = client.say(request).toString();
+        // The stream for a replica is no reply, and does not end.
+        boolean streams = request.matches("p?sync.*");
+        var reply = streams ? client.line(request).readLine() : client.say(request).toString();
         assertEquals(!mayRun, reply.startsWith("-NOPERM"), request);
-        if (request.equals("quit")) {
+        if (streams || request.equals("quit")) {
             client.close();
             client = node.connect();
         }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Several databases and types together. [DifferentialTest] compares the commands on strings in databases with Redis.
 @Timeout(60)
-class DatabasesTest extends FakeNodeFixture {
+class DatabasesTest extends NodeFixture {
 
     private void run(String... lines) throws Exception {
         for (var line : lines)
@@ -85,7 +85,7 @@ class DatabasesTest extends FakeNodeFixture {
 
     @Test
     void clusterPortHasOnlyTheFirstDatabase() throws Exception {
-        try (var clustered = FakeNode.forClusterClients(); var own = clustered.connect()) {
+        try (var clustered = RealNode.forClusterClients(); var own = clustered.connect()) {
             for (var line : List.of("SELECT 1", "MOVE k 1", "SWAPDB 0 1", "COPY a b DB 1"))
                 assertTrue(own.say(line).toString().endsWith("not allowed in cluster mode"), line);
             assertEquals("+OK", own.say("SELECT 0"));

@@ -36,18 +36,17 @@ class DifferentialTest {
     @TempDir
     Path dir;
 
-    /// Uses two clients that take turns and a subscriber, without a log or a disk.
+    /// Uses two clients that take turns and a subscriber.
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void everyReplyIsTheSame(int protocol) throws Exception {
         try (var redis = new RealRedis(dir);
-                var node = new FakeNode();
+                var node = new RealNode();
                 var a = new RespPair("A", redis.connect(), node.connect());
                 var b = new RespPair("B", redis.connect(), node.connect());
                 var listener = new RespPair("L", redis.connect(), node.connect())) {
-            node.store(store -> store.hasStrictWatches = true);
             expectNoDifference(SEQUENCES,
-                    seed -> new Talk(seed, protocol, node, List.of(a, b), listener).hold());
+                    seed -> new Talk(seed, protocol, List.of(a, b), listener).hold());
         }
     }
 

@@ -118,7 +118,7 @@ class FuzzTest {
         try (var own = new Socket(address.host(), address.port())) {
             own.getOutputStream().write(input.getBytes(ISO_8859_1));
             own.shutdownOutput();
-            own.setSoTimeout((int) FakeNode.HANG.toMillis());
+            own.setSoTimeout((int) RealNode.HANG.toMillis());
             own.getInputStream().readAllBytes();
         } catch (IOException cut) {
             // The node has closed the connection with unread bytes, which causes a reset.

@@ -9,16 +9,10 @@ import org.bellwether.api.Address;
 public final class FuzzedNode {
     private FuzzedNode() {}
 
-    /// @param args the folder of a real node; none for a [FakeNode]
+    /// @param args the directory of the log; none for a log in memory
     public static void main(String[] args) throws Exception {
-        if (args.length == 0) {
-            try (var node = new FakeNode()) {
-                serve(node.address);
-            }
-        } else {
-            try (var node = new RealNode(Path.of(args[0]))) {
-                serve(node.address);
-            }
+        try (var node = args.length == 0 ? new RealNode() : new RealNode(Path.of(args[0]))) {
+            serve(node.address);
         }
     }
 

@@ -97,7 +97,7 @@ class HostileRequestTest {
     /// CVE-2025-21605: an unauthenticated client that does not read its replies.
     @Test
     void unauthenticatedClientCannotFillMemoryWithReplies() throws Exception {
-        try (var node = new FakeNode(ASKS_FOR_PASSWORD, FakeNode.BOUNDS);
+        try (var node = new RealNode(ASKS_FOR_PASSWORD, RealNode.BOUNDS);
                 var stranger = node.connect();
                 var other = node.connect()) {
             other.say("AUTH secret");
@@ -122,18 +122,18 @@ class HostileRequestTest {
         }
     }
 
-    private static boolean unread(FakeNode node, int port) {
+    private static boolean unread(RealNode node, int port) {
         return !node.isRead(port);
     }
 
     @Test
     void unauthenticatedClientTimesOut() throws Exception {
-        var usual = FakeNode.BOUNDS;
+        var usual = RealNode.BOUNDS;
         var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(),
                 usual.pipelineBytes(), usual.startedBytes(), usual.readsMax(),
                 usual.unsentBytesMax(), usual.heldBytesMax(), usual.trackedBytesMax(),
                 usual.silence(), usual.linger(), Duration.ofMillis(100), usual.timeout());
-        try (var node = new FakeNode(ASKS_FOR_PASSWORD, bounds);
+        try (var node = new RealNode(ASKS_FOR_PASSWORD, bounds);
                 var known = node.connect();
                 var stranger = node.connect()) {
             assertEquals("+OK", known.say("AUTH secret"));
@@ -145,14 +145,14 @@ class HostileRequestTest {
     /// CVE-2025-48367: network errors before a connection is accepted must not delay other clients.
     @Test
     void failedConnectionsDoNotBlockTheNextOnes() throws Exception {
-        try (var node = new FakeNode(ASKS_FOR_PASSWORD, FakeNode.BOUNDS)) {
+        try (var node = new RealNode(ASKS_FOR_PASSWORD, RealNode.BOUNDS)) {
             node.failToAccept(new IOException("accept(..) failed with error(-71): Protocol error"));
             assertTrue(node.accepts());
             node.failToAccept(
                     new IOException("accept(..) failed with error(-24): Too many open files"));
             assertFalse(node.accepts(), "the port must pause when file descriptors run out");
         }
-        try (var node = new FakeNode(ASKS_FOR_PASSWORD, FakeNode.BOUNDS);
+        try (var node = new RealNode(ASKS_FOR_PASSWORD, RealNode.BOUNDS);
                 var known = node.connect()) {
             known.say("AUTH secret");
             for (int i = 0; i < 300; i++) {

@@ -1,10 +1,12 @@
 package org.bellwether.resp;
 
+import org.bellwether.testing.Await;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,7 +39,7 @@ class KeyspaceEventsTest {
     }
 
     private static List<Object> toldHere() throws Exception {
-        try (var node = new FakeNode();
+        try (var node = new RealNode();
                 var listener = node.connect();
                 var speaker = node.connect()) {
             return told(listener, speaker);
@@ -55,34 +57,33 @@ class KeyspaceEventsTest {
     }
 
     /// The row of the expired key still exists and is overwritten.
-    @Test
-    void expiredEventPrecedesTheNextSet() throws Exception {
-        try (var node = new FakeNode();
+    @ParameterizedTest
+    @CsvSource({"SET a 2, set", "INCR a, incrby"})
+    void expiredEventPrecedesTheNextSet(String write, String event) throws Exception {
+        try (var node = new RealNode();
                 var listener = node.connect();
                 var speaker = node.connect()) {
-            speaker.say("CONFIG SET notify-keyspace-events KEA");
-            speaker.say("SET a 1 PX 10");
-            speaker.say("SET b 1 PX 10");
-            speaker.say("SET c 1");
+            speaker.say("CONFIG SET notify-keyspace-events K$x");
+            listener.say("SUBSCRIBE __keyspace@0__:a");
+            speaker.say("SET a 1 PX 50");
+            node.hold();
+            speaker.line(write);
+            node.awaitHeld(1);
+            // The blocked loop cannot remove the key before it has the write.
             node.store(it -> {
-                it.pass(Duration.ofMillis(10));
+                long end = it.real.clusterMillis() + 50;
+                Await.eagerly("the expiry", () -> it.real.clusterMillis() > end);
+                it.letGo();
                 return true;
             });
-            listener.say("PSUBSCRIBE __keyspace*");
-            speaker.say("SET a 2");
-            speaker.say("INCR b");
-            speaker.say("SET c 2");
-            for (var event : List.of("a expired", "a set", "b expired", "b incrby", "c set")) {
-                var words = event.split(" ", -1);
-                assertEquals(List.of("pmessage", "__keyspace*", "__keyspace@0__:" + words[0],
-                        words[1]), listener.read());
-            }
+            for (var each : List.of("set", "expired", event))
+                assertEquals(List.of("message", "__keyspace@0__:a", each), listener.read());
         }
     }
 
     @Test
     void onlySelectedEventsArePublished() throws Exception {
-        try (var node = new FakeNode();
+        try (var node = new RealNode();
                 var listener = node.connect();
                 var speaker = node.connect()) {
             listener.say("PSUBSCRIBE *");

@@ -3,11 +3,9 @@ package org.bellwether.resp;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,8 +20,8 @@ class MemoryUsageTest {
             "RPUSH, 2000, 1000, 1", "SADD, 20000, 100, 1",
             "ZADD, 10000, 100, 2"})
     void oneLargeElementCountsOnce_andNotAfterItsRemoval(String command, int count, int bytes,
-            int copies, @TempDir Path dir) throws Exception {
-        try (var node = new RealNode(dir); var client = node.connect()) {
+            int copies) throws Exception {
+        try (var node = new RealNode(); var client = node.connect()) {
             long small = (long) count * bytes * copies;
             add(client, command, Stream.of("x".repeat(LARGE_BYTES)));
             for (int from = 0; from < count; from += BATCH) {

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -7,18 +8,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Compares each [MixedPipeline] with Redis, on the leader and through a replica. Version 7 of the
-/// rules has no sequences.
+/// Compares each [MixedPipeline] with Redis, on the leader and through a replica.
 @NeedsRedis
 @Timeout(120)
 class MixedPipelineDifferentialTest {
@@ -40,19 +38,17 @@ class MixedPipelineDifferentialTest {
         redis.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {RulesVersion.V7, RulesVersion.NEWEST})
-    void repliesAreThoseOfRedis(int rules) throws Exception {
-        try (var ports = new RespCluster(dir, rules)) {
+    @Test
+    void repliesAreThoseOfRedis() throws Exception {
+        try (var ports = new RespCluster(dir)) {
             for (var setup : List.of("HELLO 2", "HELLO 3", "READONLY", "CLIENT TRACKING on"))
                 compare(ports, setup);
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {RulesVersion.V7, RulesVersion.NEWEST})
-    void aUserWithAPrefixGetsTheRepliesOfRedis(int rules) throws Exception {
-        try (var ports = new RespCluster(dir, rules); var admin = redis.connect()) {
+    @Test
+    void aUserWithAPrefixGetsTheRepliesOfRedis() throws Exception {
+        try (var ports = new RespCluster(dir); var admin = redis.connect()) {
             ports.secure(UsersTest.with(UsersTest.ADMIN, UsersTest.ANNE));
             assertEquals("+OK", admin.say("ACL SETUSER anne on >pw ~app:* &news:* +@all"));
             compare(ports, "AUTH anne pw");
@@ -72,9 +68,9 @@ class MixedPipelineDifferentialTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7, ''", "7, EA", RulesVersion.NEWEST + ", ''", RulesVersion.NEWEST + ", EA"})
-    void messagesAndKeyEventsArriveInTheOrderOfRedis(int rules, String events) throws Exception {
-        try (var ports = new RespCluster(dir, rules); var theirs = redis.connect()) {
+    @ValueSource(strings = {"", "EA"})
+    void messagesAndKeyEventsArriveInTheOrderOfRedis(String events) throws Exception {
+        try (var ports = new RespCluster(dir); var theirs = redis.connect()) {
             var setting = "CONFIG SET notify-keyspace-events " + events;
             assertEquals("+OK", theirs.say(setting));
             for (var node : ports.cluster.nodes())

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,11 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client caches what its mixed pipelines read, while another client writes the same keys. Extra
 /// invalidations are allowed, but no cached value may stay stale.
@@ -26,10 +24,9 @@ class MixedPipelineTrackingTest {
     private static final List<String> WRITES = List.of("INCR #", "INCR #", "GETDEL #",
             "MULTI; INCR #; EXEC", "EVAL return(redis.call('incr',KEYS[1])) 1 #");
 
-    @ParameterizedTest
-    @ValueSource(ints = {RulesVersion.V7, RulesVersion.NEWEST})
-    void noCachedValueStaysStale(int rules, @TempDir Path dir) throws Exception {
-        try (var ports = new RespCluster(dir, rules)) {
+    @Test
+    void noCachedValueStaysStale(@TempDir Path dir) throws Exception {
+        try (var ports = new RespCluster(dir)) {
             var other = ports.connect(ports.cluster.leader());
             for (var node : ports.leaderAndReplica()) {
                 for (var mode : List.of("on", "on OPTIN", "on NOLOOP", "on BCAST")) {

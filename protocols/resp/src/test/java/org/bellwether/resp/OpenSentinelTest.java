@@ -34,13 +34,13 @@ class OpenSentinelTest {
     private static final String QUESTION = "SENTINEL get-master-addr-by-name ";
     private static final String SWITCH = " 10.0.0.1 6400 10.0.0.2 6400";
 
-    private FakeNode node;
+    private RealNode node;
     private RespClient user;
     private RespClient stranger;
 
     @BeforeEach
     void start() throws Exception {
-        node = new FakeNode(OPEN, FakeNode.BOUNDS);
+        node = new RealNode(OPEN, RealNode.BOUNDS).amongThree();
         user = UsersTest.connect(node, "default");
         stranger = node.connect();
     }
@@ -61,7 +61,7 @@ class OpenSentinelTest {
     void noCommandReadsChangesOrNamesAKey(boolean isSecure) throws Exception {
         if (isSecure) node.set(UsersTest.with(ADMIN));
         user.say("MSET k secret secret v");
-        var revision = node.store(store -> store.node().revision());
+        var revision = node.store(it -> it.real.node().revision());
         var answered = new TreeSet<String>();
         for (var command : CommandTableTest.everything()) {
             if (command.action() == null) continue;
@@ -78,7 +78,7 @@ class OpenSentinelTest {
                 "client|setname", "client|setinfo", "unsubscribe", "punsubscribe",
                 "sentinel|get-master-addr-by-name", "sentinel|master", "sentinel|masters",
                 "sentinel|replicas", "sentinel|slaves", "sentinel|sentinels")), answered);
-        assertEquals(revision, node.store(store -> store.node().revision()));
+        assertEquals(revision, node.store(it -> it.real.node().revision()));
     }
 
     @Test
@@ -97,7 +97,7 @@ class OpenSentinelTest {
                 "EVAL redis.call(ARGV[1],ARGV[2],1) 0 publish +switch-master"))
             assertFalse(user.say(each).toString().startsWith("-"), each);
         node.set(UsersTest.with(ADMIN));
-        node.store(store -> store.leads = false);
+        node.cluster(it -> it.leads = false);
         assertEquals("mymaster" + SWITCH, nextMessage(stranger));
     }
 
@@ -124,7 +124,7 @@ class OpenSentinelTest {
             stranger.say(QUESTION + i);
         user.say(QUESTION + "shop");
         user.say("SUBSCRIBE +switch-master");
-        node.store(store -> store.leads = false);
+        node.cluster(it -> it.leads = false);
         for (int i = 0; i < Limits.RESP_MASTER_NAMES_MAX / 2; i++)
             user.read();
         assertEquals("shop" + SWITCH, nextMessage(user));
@@ -132,12 +132,12 @@ class OpenSentinelTest {
 
     @Test
     void sentinelClientOutlastsTheLoginTimeout_butGivesWayToUsers() throws Exception {
-        var usual = FakeNode.BOUNDS;
+        var usual = RealNode.BOUNDS;
         var twoClients = new RespBounds(2, usual.pipelineMax(), usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(),
                 usual.heldBytesMax(), usual.trackedBytesMax(), usual.silence(), usual.linger(),
                 Duration.ofSeconds(2), usual.timeout());
-        try (var small = new FakeNode(OPEN, twoClients); var client = small.connect()) {
+        try (var small = new RealNode(OPEN, twoClients); var client = small.connect()) {
             client.say(QUESTION + "mymaster");
             try (var silent = small.connect()) {
                 silent.assertEnded();

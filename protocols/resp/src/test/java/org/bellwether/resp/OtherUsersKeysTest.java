@@ -8,13 +8,6 @@ import static org.bellwether.resp.UsersTest.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.concurrent.CompletableFuture;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.Draft;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Read;
-import org.bellwether.api.Result;
-import org.bellwether.api.Step;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// A user learns nothing of the keys outside its prefixes. The fixture's client is an administrator.
 @Timeout(120)
-class OtherUsersKeysTest extends FakeNodeFixture {
+class OtherUsersKeysTest extends NodeFixture {
     private static final User ANNE = user("anne", rule(Permission.READ, "d:"),
             rule(Permission.READ, "b:"),
             rule(Permission.READ, "b:1"), rule(Permission.WRITE, "c:"),
@@ -79,43 +72,8 @@ class OtherUsersKeysTest extends FakeNodeFixture {
         }
     }
 
-    /// Adds listings to a draft of version 4, for scripts that write nothing.
-    private record ListingDraft(Draft draft, FakeStore store) implements Draft {
-        @Override
-        public Result.TypedPage scan(Read.ScanDatabase scan) {
-            var page = new CompletableFuture<Outcome>();
-            store.read(scan, Consistency.LOCAL, FakeNode.HANG, page::complete);
-            return (Result.TypedPage) ((Outcome.Applied) page.join()).result();
-        }
-
-        @Override
-        public Outcome perform(Step step) {
-            return draft.perform(step);
-        }
-
-        @Override
-        public void discard() {
-            draft.discard();
-        }
-
-        @Override
-        public void addSteps(long steps) {
-            draft.addSteps(steps);
-        }
-
-        @Override
-        public long steps() {
-            return draft.steps();
-        }
-    }
-
     @Test
     void scriptListsOnlyReadableKeys() throws Exception {
-        node.store(store -> {
-            var runner = store.programs;
-            store.programs = (code, draft) -> runner.run(code, new ListingDraft(draft, store));
-            return store;
-        });
         assertEquals(OWN, anne.eval("return redis.call('keys', '*')"));
         var page = (List<?>) anne.eval("return redis.call('scan', 0, 'count', 4)");
         assertEquals(OWN.subList(0, 4), page.getLast());
@@ -140,7 +98,7 @@ class OtherUsersKeysTest extends FakeNodeFixture {
 
     @Test
     void slotHasOnlyReadableKeys() throws Exception {
-        try (var cluster = FakeNode.forClusterClients()) {
+        try (var cluster = RealNode.forClusterClients()) {
             cluster.set(with(ADMIN, ANNE));
             try (var admin = connect(cluster, "admin"); var limited = connect(cluster, "anne")) {
                 admin.say("MSET a{s} 1 b:{s} 1 c:{s} 1");

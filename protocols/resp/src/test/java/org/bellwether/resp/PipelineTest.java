@@ -17,33 +17,41 @@ import org.junit.jupiter.api.Timeout;
 /// Tests in which order the requests of one connection run and are answered, and what their reads see.
 @Timeout(120)
 class PipelineTest {
+    private static final Outcome NO_LEADER = new Outcome.Overloaded(Busy.NO_LEADER,
+            "none was found");
+
     @Test
-    void consecutiveWritesStartTogether_andLaterReadsWait() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+    void consecutiveWritesStartTogether_andLaterRequestsWait() throws Exception {
+        try (var node = new RealNode(); var client = node.connect()) {
             node.hold();
-            client.line("SET a 1").line("SET b 2").line("GET a").line("PING").line("GET b")
-                    .line("DEL a").line("GET a");
+            client.lines("SET a 1; SET b 2");
             node.awaitHeld(2);
-            assertEquals(List.of("Put", "Put"), node.store(it -> List.copyOf(it.asked)));
+            client.lines("GET a; PING; GET b; DEL a; GET a");
+            assertEquals(List.of("Put", "Put"), node.asked());
             node.letGo();
-            var replies = List.<Object>of("+OK", "+OK", "1", "+PONG", "2", 1L, "null");
-            for (var reply : replies)
-                assertEquals(reply, client.read());
+            assertEquals(List.of("+OK", "+OK", "1", "+PONG", "2", 1L, "null"), client.read(7));
+        }
+    }
+
+    @Test
+    void readsAndWritesThatArriveTogetherAreOneRequest() throws Exception {
+        try (var node = new RealNode(); var client = node.connect()) {
+            assertEquals(List.of("+OK", "+OK", "1", "+PONG", "2", 1L, "null"),
+                    client.sayAll("SET a 1; SET b 2; GET a; PING; GET b; DEL a; GET a"));
+            assertEquals(List.of("Sequence"), node.asked());
         }
     }
 
     @Test
     void repliesKeepTheOrderOfTheRequests() throws Exception {
-        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
+        try (var node = RealNode.with().socketLoops(0).start(); var client = node.connect()) {
             client.line("MSET a 1 b 2 c 3");
             assertEquals("+OK", client.read());
             node.hold();
             client.line("GET a").line("MGET b c").line("GET c");
             node.awaitHeld(3);
-            node.store(it -> {
-                it.letGoBackwards();
-                return true;
-            });
+            for (int i = 0; i < 3; i++)
+                node.letLastGo();
             assertEquals("1", client.read());
             assertEquals(List.of("2", "3"), client.read());
             assertEquals("3", client.read());
@@ -52,10 +60,11 @@ class PipelineTest {
 
     @Test
     void writeWaitsForEarlierReads() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             node.hold();
-            client.line("GET a").line("SET a 1").line("GET a");
+            client.line("GET a");
             node.awaitHeld(1);
+            client.lines("SET a 1; GET a");
             node.letGo();
             assertEquals("null", client.read());
             assertEquals("+OK", client.read());
@@ -65,30 +74,26 @@ class PipelineTest {
 
     @Test
     void localReadSeesEverythingThatTheClientHasSeen() throws Exception {
-        try (var node = FakeNode.withoutSocketLoops(new RespConfig(Consistency.LOCAL, null, false),
-                FakeNode.BOUNDS);
+        try (var node = RealNode.with().socketLoops(0)
+                .config(new RespConfig(Consistency.LOCAL, null, false)).start();
                 var client = node.connect()) {
             client.say("SET a 1");
             client.say("SET a 2");
-            node.store(it -> it.appliedHere = new Revision(1));
+            node.cluster(it -> it.appliedHere = new Revision(1));
             client.say("GET a");
-            node.store(it -> it.appliedHere = new Revision(2));
+            node.cluster(it -> it.appliedHere = new Revision(2));
             client.say("GET a");
             assertEquals(List.of("Put", "Put", "AtLeast", "Local"),
-                    node.store(it -> List.copyOf(it.asked)));
+                    node.asked());
         }
     }
 
     /// Otherwise their timeouts would add up.
     @Test
     void requestsBehindALeaderTimeoutFailAtOnce() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
-            node.store(it -> {
-                it.hasLeader = false;
-                it.leaderServes = false;
-                it.outcome = new Outcome.Overloaded(Busy.NO_LEADER, "none was found");
-                return true;
-            });
+        try (var node = new RealNode(); var client = node.connect()) {
+            node.cluster(it -> it.hasLeader = it.leaderServes = false);
+            node.store(it -> it.outcome = NO_LEADER);
             var waited = "-CLUSTERDOWN none was found; nothing happened";
             var not = "-CLUSTERDOWN there is no leader, and an earlier request of this"
                     + " connection has waited for one; nothing happened";
@@ -100,39 +105,32 @@ class PipelineTest {
             // A local read needs no leader.
             assertEquals(List.of(waited, "+OK", waited),
                     client.sayAll("GET a; CLIENT READS LOCAL; GET a"));
-            node.store(it -> it.leaderServes = true);
+            node.cluster(it -> it.leaderServes = true);
             assertEquals(List.of("+OK", waited, waited),
                     client.sayAll("CLIENT READS DEFAULT; GET a; SET a 1"));
             assertEquals(
-                    List.of("Linearizable", "Put", "Linearizable", "Local", "Linearizable", "Put"),
-                    node.store(it -> List.copyOf(it.asked)));
+                    List.of("Linearizable", "Put", "Linearizable", "Local", "Sequence"),
+                    node.asked());
         }
     }
 
     /// Also if the client always has pending requests.
     @Test
     void requestsWaitAgainAfterTheNextLossOfTheLeader() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
-            node.store(it -> {
-                it.leaderServes = false;
-                it.holds = true;
-                it.outcome = new Outcome.Overloaded(Busy.NO_LEADER, "none was found");
-                return true;
-            });
+        try (var node = new RealNode(); var client = node.connect()) {
+            node.cluster(it -> it.leaderServes = false);
+            node.store(it -> it.outcome = NO_LEADER);
+            node.hold();
             client.lines("KEYS *; GET a; SET b 1; GET b");
             Await.eagerly("a held request", () -> node.held() > 0);
             // There is a leader when the second request starts, ...
-            node.store(it -> {
-                it.letGo();
-                it.leaderServes = true;
-                it.holds = true;
-                return true;
-            });
+            node.cluster(it -> it.leaderServes = true);
+            node.letGoAndHold();
             assertEquals("-CLUSTERDOWN none was found; nothing happened", client.read());
             Await.eagerly("a held request", () -> node.held() > 0);
             // ... and none when the third one does.
+            node.cluster(it -> it.leaderServes = false);
             node.store(it -> {
-                it.leaderServes = false;
                 it.outcome = null;
                 it.letGo();
                 return true;
@@ -146,7 +144,7 @@ class PipelineTest {
     /// Single reads are not announced. Neither are linearizable reads, which first wait for a majority.
     @Test
     void storeLearnsOfTheKeysOfALocalPipeline() throws Exception {
-        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
+        try (var node = RealNode.with().socketLoops(0).start(); var client = node.connect()) {
             client.raw("GET x\r\nGET y\r\nGET z\r\n");
             for (int i = 0; i < 3; i++)
                 client.read();
@@ -170,8 +168,8 @@ class PipelineTest {
     /// The last request arrives only in part.
     @Test
     void pipelineCanBeLongerThanOneGroup() throws Exception {
-        try (var node = new FakeNode(new RespConfig(Consistency.LOCAL, null, false),
-                FakeNode.BOUNDS);
+        try (var node = new RealNode(new RespConfig(Consistency.LOCAL, null, false),
+                RealNode.BOUNDS);
                 var client = node.connect()) {
             var pipeline = new StringBuilder();
             for (int i = 0; i < 100; i++)
@@ -188,21 +186,21 @@ class PipelineTest {
 
     @Test
     void portCanHaveLeaseReads() throws Exception {
-        try (var node = FakeNode.withoutSocketLoops(new RespConfig(Consistency.LEASE, null, false),
-                FakeNode.BOUNDS);
+        try (var node = RealNode.with().socketLoops(0)
+                .config(new RespConfig(Consistency.LEASE, null, false)).start();
                 var client = node.connect()) {
             client.say("GET a");
             client.say("MGET a b");
             assertEquals("lease", client.say("CLIENT READS"));
             assertEquals(List.of("Lease", "Lease"),
-                    node.store(it -> List.copyOf(it.asked)));
+                    node.asked());
         }
     }
 
     /// `CLIENT READS` overrides the default of the port and `READONLY`.
     @Test
     void clientChoosesTheConsistencyOfItsReads() throws Exception {
-        try (var node = FakeNode.withoutSocketLoops();
+        try (var node = RealNode.with().socketLoops(0).start();
                 var client = node.connect();
                 var other = node.connect()) {
             assertEquals("linearizable", client.say("CLIENT READS"));
@@ -222,7 +220,7 @@ class PipelineTest {
             client.say("GET a");
             assertEquals("linearizable", other.say("CLIENT READS"));
             assertEquals(List.of("Lease", "Lease", "Local", "Linearizable", "Local",
-                    "Linearizable"), node.store(it -> List.copyOf(it.asked)));
+                    "Linearizable"), node.asked());
             assertEquals("-ERR CLIENT READS is LINEARIZABLE, LEASE, LOCAL or DEFAULT, got 'fast'",
                     client.say("CLIENT READS fast"));
             assertEquals("-ERR wrong number of arguments for 'client|reads' command",
@@ -232,14 +230,14 @@ class PipelineTest {
 
     @Test
     void readonlyMakesReadsLocal_untilReadwrite() throws Exception {
-        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
+        try (var node = RealNode.with().socketLoops(0).start(); var client = node.connect()) {
             client.say("GET a");
             assertEquals("+OK", client.say("READONLY"));
             client.say("GET a");
             assertEquals("+OK", client.say("READWRITE"));
             client.say("GET a");
             assertEquals(List.of("Linearizable", "Local", "Linearizable"),
-                    node.store(it -> List.copyOf(it.asked)));
+                    node.asked());
         }
     }
 }

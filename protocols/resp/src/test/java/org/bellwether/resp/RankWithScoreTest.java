@@ -1,27 +1,23 @@
 package org.bellwether.resp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/// `WITHSCORE` is newer than Redis 7.0, with which other tests compare, and than version 4 of
-/// the rules.
+/// `WITHSCORE` is newer than Redis 7.0, with which other tests compare.
 @Timeout(120)
 class RankWithScoreTest {
     private RealNode node;
     private RespClient client;
 
     @BeforeEach
-    void start(@TempDir Path dir) throws Exception {
-        node = new RealNode(dir);
+    void start() throws Exception {
+        node = new RealNode();
         client = node.connect();
         assertEquals(3L, client.say("ZADD z 1 a 2.5 b 3 c"));
     }
@@ -53,7 +49,7 @@ class RankWithScoreTest {
         assertEquals("v", client.say("GET k"));
     }
 
-    private static Object execWithLargeString(RespClient client) throws IOException {
+    private Object execWithLargeString() throws IOException {
         assertEquals(2L << 20, client.say("SETRANGE long " + ((2 << 20) - 1) + " v"));
         client.say("MULTI");
         client.say("SET k v");
@@ -65,17 +61,7 @@ class RankWithScoreTest {
     @Test
     void transactionHasTheUsualLimits() throws Exception {
         assertEquals(List.of("+OK", "\0".repeat((2 << 20) - 1) + "v", List.of(2L, "3")),
-                execWithLargeString(client));
-    }
-
-    @Test
-    void underVersion4_transactionAboveTheLimitsOfAScriptChangesNothing_andSaysWhy()
-            throws Exception {
-        try (var older = new FakeNode(); var other = older.connect()) {
-            var error = (String) execWithLargeString(other);
-            assertTrue(error.contains("nothing was changed") && error.contains("WITHSCORE"), error);
-            assertEquals(0L, other.say("EXISTS k"));
-        }
+                execWithLargeString());
     }
 
     @Test

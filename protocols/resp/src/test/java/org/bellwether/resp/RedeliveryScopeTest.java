@@ -18,7 +18,6 @@ import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.PopRelease;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.queues.QueueReport;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
@@ -44,11 +43,8 @@ class RedeliveryScopeTest {
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        startCluster(dir, RulesVersion.NEWEST);
-    }
 
-    private void startCluster(Path dir, int rules) throws Exception {
-        ports = new RespCluster(dir, rules);
+        ports = new RespCluster(dir);
         replica = ports.cluster.replica();
         admin = new CacheClient(ports.connect(replica));
         admin.say("CONFIG SET redeliver-auto yes");
@@ -273,20 +269,6 @@ class RedeliveryScopeTest {
                         "queue:defualt REDELIVERY", "queues:default:reserved LIBRARY",
                         "rq:queue:a REDELIVERY"),
                 protections());
-    }
-
-    @Test
-    void rqsMoveIsNeitherKeptNorShownAsProtected_underVersion8(@TempDir Path dir) throws Exception {
-        ports.close();
-        startCluster(dir, RulesVersion.V8);
-        var move = "LMOVE # #:intermediate LEFT RIGHT";
-        admin.say(move.replace("#", "rq:queue:idle"));
-        dropConfirmations();
-        take("rq:queue:a", move);
-
-        assertEquals(List.of("rq:queue:a NONE", "rq:queue:idle NONE"), protections());
-        crash();
-        assertKeys("rq:queue:a:intermediate");
     }
 
     private List<String> protections() {

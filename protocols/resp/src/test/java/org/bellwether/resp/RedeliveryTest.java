@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the confirmation and return of pops on one real node.
 @Timeout(120)
@@ -21,8 +19,8 @@ class RedeliveryTest {
     private RespClient admin;
 
     @BeforeEach
-    void start(@TempDir Path dir) throws Exception {
-        node = new RealNode(dir);
+    void start() throws Exception {
+        node = new RealNode();
         admin = node.connect();
         Await.eagerly("the rules", () -> "+OK".equals(ask("CONFIG SET redeliver-prefixes q")));
     }

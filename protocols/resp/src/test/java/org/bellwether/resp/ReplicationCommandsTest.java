@@ -1,5 +1,8 @@
 package org.bellwether.resp;
 
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,9 +16,19 @@ import org.junit.jupiter.api.Timeout;
 /// Tests the commands that concern the leader and its replicas, such as `ROLE`, `SENTINEL` and `WAIT`.
 @Timeout(120)
 class ReplicationCommandsTest extends CommandFixture {
+    @Override
+    RealNode newNode() throws Exception {
+        return new RealNode().amongThree();
+    }
+
+    /// The real node has no successor.
+    private void acceptTransfers() {
+        node.store(it -> it.outcome = new Outcome.Applied(Result.Done.DONE, Revision.NONE));
+    }
+
     @Test
     void roleAndReplication() throws Exception {
-        node.store(it -> it.replicasApplied = 7);
+        node.cluster(it -> it.replicasApplied = 7);
         expect(List.of("master", 10L,
                 List.of(List.of("10.0.0.2", "6400", "7"), List.of("10.0.0.3", "6400", "7"))),
                 "ROLE");
@@ -27,7 +40,7 @@ class ReplicationCommandsTest extends CommandFixture {
         }
         loseLeadership();
         expect(List.of("slave", "10.0.0.2", 6400L, "connected", 10L), "ROLE");
-        node.store(it -> it.hasLeader = false);
+        node.cluster(it -> it.hasLeader = false);
         expect(List.of("slave", "", 0L, "connect", 10L), "ROLE");
         assertTrue(text("INFO replication").contains("role:slave\r\nmaster_link_status:down\r\n"));
     }
@@ -48,7 +61,9 @@ class ReplicationCommandsTest extends CommandFixture {
         expect(replicas, "SENTINEL slaves mymaster");
         assertEquals(2, ((List<?>) client.say("SENTINEL SENTINELS mymaster")).size());
         assertTrue(text("SENTINEL CKQUORUM mymaster").startsWith("+OK 3 usable"));
+        acceptTransfers();
         expect("+OK", "SENTINEL FAILOVER mymaster");
+        assertEquals(List.of("Transfer"), node.asked());
         client.say("HELLO 3");
         var asMap = (List<?>) client.say("SENTINEL MASTER mymaster");
         assertEquals("map", asMap.getFirst());
@@ -56,12 +71,9 @@ class ReplicationCommandsTest extends CommandFixture {
 
     @Test
     void nodesWithoutAnAddressForRedisAreLeftOut() throws Exception {
-        node.store(it -> {
-            it.third = null;
-            return true;
-        });
+        node.cluster(it -> it.isThirdListening = false);
         assertEquals(1, ((List<?>) client.say("SENTINEL REPLICAS mymaster")).size());
-        node.store(it -> it.hasLeader = false);
+        node.cluster(it -> it.hasLeader = false);
         expect("null array", "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
         var master = client.say("SENTINEL MASTER mymaster").toString();
         assertTrue(master.contains("ip, 10.0.0.1, port, 6400,") && master.contains("s_down"),
@@ -73,7 +85,7 @@ class ReplicationCommandsTest extends CommandFixture {
     @Test
     void nodeWithoutALeaderDirectsNoClient() throws Exception {
         loseLeadership();
-        node.store(it -> it.hasLeader = false);
+        node.cluster(it -> it.hasLeader = false);
         expect("null array", "SENTINEL get-master-addr-by-name mymaster");
         for (var question : List.of("MASTERS", "REPLICAS mymaster", "SLAVES mymaster")) {
             for (var listed : (List<?>) client.say("SENTINEL " + question))
@@ -84,17 +96,17 @@ class ReplicationCommandsTest extends CommandFixture {
     @Test
     void nodeThatHearsNothingFromItsLeaderNamesNoMaster() throws Exception {
         loseLeadership();
-        node.store(it -> it.toldAgo = Duration.ofSeconds(5));
+        node.cluster(it -> it.toldAgo = Duration.ofSeconds(5));
         // After a long election, the new leader serves before its first status arrives.
         expect(List.of("10.0.0.2", "6400"), "SENTINEL get-master-addr-by-name mymaster");
-        node.store(it -> it.silent.add(2));
+        node.cluster(it -> it.silent.add(2));
         expect("null array", "SENTINEL get-master-addr-by-name mymaster");
     }
 
     @Test
     void sentinelListsTheMasterByItsConfiguredName() throws Exception {
         var roles = new RespConfig.Roles("cache", false, false);
-        try (var named = new FakeNode(RespConfig.DEFAULT.withRoles(roles), FakeNode.BOUNDS);
+        try (var named = new RealNode(RespConfig.DEFAULT.withRoles(roles), RealNode.BOUNDS);
                 var asking = named.connect()) {
             var masters = (List<?>) asking.say("SENTINEL MASTERS");
             assertEquals(List.of("cache", "mymaster"),
@@ -109,7 +121,7 @@ class ReplicationCommandsTest extends CommandFixture {
     @Test
     void portForSentinelClientsSaysWhatItIs() throws Exception {
         var roles = new RespConfig.Roles("mymaster", false, true);
-        try (var sentinel = new FakeNode(RespConfig.DEFAULT.withRoles(roles), FakeNode.BOUNDS);
+        try (var sentinel = new RealNode(RespConfig.DEFAULT.withRoles(roles), RealNode.BOUNDS);
                 var asking = sentinel.connect()) {
             assertTrue(
                     ((String) asking.say("INFO server")).contains("\r\nredis_mode:sentinel\r\n"));
@@ -122,10 +134,10 @@ class ReplicationCommandsTest extends CommandFixture {
     @Test
     void everyNodeCanCallItselfMaster_exceptToSentinelClients() throws Exception {
         var roles = new RespConfig.Roles("mymaster", true, false);
-        try (var other = new FakeNode(RespConfig.DEFAULT.withRoles(roles), FakeNode.BOUNDS);
+        try (var other = new RealNode(RespConfig.DEFAULT.withRoles(roles), RealNode.BOUNDS);
                 var earlier = other.connect()) {
             earlier.say("PING");
-            other.store(it -> it.leads = false);
+            other.cluster(it -> it.leads = false);
             try (var asking = other.connect()) {
                 assertEquals("slave", ((List<?>) asking.say("ROLE")).getFirst());
                 assertTrue(asking.say("HELLO").toString().contains("role, master"));
@@ -138,14 +150,14 @@ class ReplicationCommandsTest extends CommandFixture {
 
     @Test
     void waitCountsReplicasWithTheWrite() throws Exception {
-        node.store(it -> it.replicasApplied = 10);
+        node.cluster(it -> it.replicasApplied = 10);
         expect(2L, "WAIT 2 0");
         client.say("SET a 1");
         // An acknowledged write is on two disks of three.
         expect(1L, "WAIT 1 0");
         expect(1L, "WAIT 2 30");
         client.line("WAIT 2 0");
-        node.store(it -> it.replicasApplied = 100);
+        node.cluster(it -> it.replicasApplied = 100);
         assertEquals(2L, client.read());
         expect(List.of(1L, 2L), "WAITAOF 1 2 0");
         for (var line : List.of("MULTI", "WAIT 9 0", "WAITAOF 1 9 0", "WAITAOF 2 9 0"))
@@ -157,24 +169,13 @@ class ReplicationCommandsTest extends CommandFixture {
         expect("-ERR timeout is not an integer or out of range", "WAIT 1 x");
     }
 
-    @Test
-    void waitaofCountsThisNodeOnlyWhenItHasSynced() throws Exception {
-        node.store(it -> it.syncedHere = it.node().revision());
-        node.store(it -> it.replicasApplied = 100);
-        client.say("SET a 1");
-        expect(List.of(0L, 2L), "WAITAOF 1 2 20");
-        client.line("WAITAOF 1 2 0");
-        node.store(it -> it.syncedHere = it.node().revision());
-        assertEquals(List.of(1L, 2L), client.read());
-    }
-
     /// Without earlier writes, `WAIT` counts the replicas that are online and have caught up.
     @Test
     void waitIgnoresDeadReplicas() throws Exception {
         expect(0L, "WAIT 2 20");
-        node.store(it -> it.replicasApplied = 10);
+        node.cluster(it -> it.replicasApplied = 10);
         expect(2L, "WAIT 2 0");
-        node.store(it -> it.silent.add(3));
+        node.cluster(it -> it.silent.add(3));
         expect(1L, "WAIT 2 20");
         expect(List.of(1L, 1L), "WAITAOF 1 2 20");
     }
@@ -184,7 +185,7 @@ class ReplicationCommandsTest extends CommandFixture {
         client.say("SET a 1");
         client.line("WAIT 2 0");
         loseLeadership();
-        node.store(it -> it.replicasApplied = 100);
+        node.cluster(it -> it.replicasApplied = 100);
         assertEquals(2L, client.read());
     }
 
@@ -194,6 +195,7 @@ class ReplicationCommandsTest extends CommandFixture {
         expect("+OK", "SLAVEOF no one");
         assertTrue(
                 text("REPLICAOF 127.0.0.1 6379").startsWith("-ERR the cluster elects its leader"));
+        acceptTransfers();
         expect("+OK", "FAILOVER");
         expect("+OK", "FAILOVER TIMEOUT 100");
         expect("-ERR No failover in progress.", "FAILOVER ABORT");

@@ -24,7 +24,7 @@ public final class RespClient implements AutoCloseable {
 
     RespClient(Socket connected) throws IOException {
         socket = connected;
-        socket.setSoTimeout((int) FakeNode.HANG.toMillis());
+        socket.setSoTimeout((int) RealNode.HANG.toMillis());
         socket.setTcpNoDelay(true);
         in = new BufferedInputStream(socket.getInputStream());
         reader = new RespReader(in);
@@ -86,6 +86,11 @@ public final class RespClient implements AutoCloseable {
 
     public Object read() throws IOException {
         return reader.read();
+    }
+
+    /// Reads the next line, whatever it belongs to.
+    String readLine() throws IOException {
+        return reader.line();
     }
 
     List<Object> read(int count) throws IOException {

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.request.RulesVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -37,18 +38,19 @@ final class RespCluster implements AutoCloseable {
     private final List<RespClient> clients = new ArrayList<>();
     private final ClusterSecurity security;
 
-    RespCluster(Path dir, int rules) throws Exception {
-        this(dir, LocalCluster.STEADY, MaintenanceConfig.DEFAULT, rules);
+    RespCluster(Path dir) throws Exception {
+        this(dir, LocalCluster.STEADY, MaintenanceConfig.DEFAULT);
     }
 
-    RespCluster(Path dir, ClusterConfig config, MaintenanceConfig maintenance, int rules)
+    RespCluster(Path dir, ClusterConfig config, MaintenanceConfig maintenance)
             throws Exception {
         security = new ClusterSecurity(loop(), SecurityRecord.NONE, dir);
-        cluster = new LocalCluster(dir, RedisCommands.ALL, 3, config, maintenance, rules,
+        cluster = new LocalCluster(dir, RedisCommands.ALL, 3, config, maintenance,
+                RulesVersion.NEWEST,
                 _ -> new ThreadLoop(loops.next()));
         cluster.awaitReady();
         for (var node : cluster.nodes())
-            Await.eagerly("the rules", () -> node.metadata().version() == rules);
+            Await.eagerly("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
         openPorts(cluster.nodes());
     }
 

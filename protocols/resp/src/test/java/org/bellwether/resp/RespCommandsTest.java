@@ -67,9 +67,9 @@ class RespCommandsTest extends CommandFixture {
     void limitErrorsNameTheLimit() throws Exception {
         assertEquals("-ERR key of 8193 bytes is over the limit of 8192",
                 client.send("GET", "k".repeat(8193)).read());
-        assertEquals("-ERR value of 1048577 bytes is over the limit of 1048576",
-                client.send("SET", "k", "v".repeat(1 << 20 | 1)).read());
-        assertEquals("-ERR the key is empty", client.send("SET", "", "v").read());
+        expect("-ERR string exceeds maximum allowed size (33554432 bytes)",
+                "SETRANGE k 33554432 v");
+
         assertEquals("+PONG", client.say("PING"));
     }
 
@@ -79,7 +79,7 @@ class RespCommandsTest extends CommandFixture {
         expect("+OK", "SET a 1");
         expect("+OK", "FLUSHALL");
         expect("null", "GET a");
-        try (var guarded = new FakeNode(RespConfig.DEFAULT, FakeNode.BOUNDS);
+        try (var guarded = new RealNode(RespConfig.DEFAULT, RealNode.BOUNDS);
                 var other = guarded.connect()) {
             var refusal = "-NOPERM FLUSHALL deletes the keys of all databases; nodes"
                     + " started with `bell serve --resp-flush` allow it";
@@ -170,7 +170,7 @@ class RespCommandsTest extends CommandFixture {
     /// Both nodes have the same keys.
     @Test
     void scanGoesOnAtAnotherNode() throws Exception {
-        try (var second = new FakeNode(); var there = second.connect()) {
+        try (var second = new RealNode(); var there = second.connect()) {
             for (int i = 100; i < 2_600; i++) {
                 client.say("SET key" + i + " x");
                 there.say("SET key" + i + " x");

@@ -1,5 +1,6 @@
 package org.bellwether.resp;
 
+import org.bellwether.api.Read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,7 +21,6 @@ import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
-import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.frontend.loop.EventLoops.Kind;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.resp.config.RespBounds;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class RespConnectionTest {
     private static RespBounds bounds(int connections, int pipeline, int unsent, Duration silence) {
-        var usual = FakeNode.BOUNDS;
+        var usual = RealNode.BOUNDS;
         return new RespBounds(connections, pipeline, usual.pipelineBytes(), usual.startedBytes(),
                 usual.readsMax(), unsent, usual.heldBytesMax(), usual.trackedBytesMax(), silence,
                 usual.linger(),
@@ -46,7 +46,7 @@ class RespConnectionTest {
 
     @Test
     void requestCanArriveByteByByte() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             var both = RespClient.request("SET", "k", "value") + RespClient.request("GET", "k");
             for (int i = 0; i < both.length(); i++)
                 client.raw(both.substring(i, i + 1));
@@ -58,7 +58,7 @@ class RespConnectionTest {
     /// Uses more clients than one turn answers together.
     @Test
     void allClientsReadInOneTurnAreAnswered() throws Exception {
-        try (var node = new FakeNode()) {
+        try (var node = new RealNode()) {
             var clients = new ArrayList<RespClient>();
             for (int i = 0; i < 30; i++)
                 clients.add(node.connect());
@@ -84,7 +84,7 @@ class RespConnectionTest {
 
     @Test
     void longPipelineIsReadWhileItIsAnswered() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT,
+        try (var node = new RealNode(RespConfig.DEFAULT,
                 bounds(10, 16, 1 << 20, Duration.ofSeconds(60)));
                 var client = node.connect()) {
             node.hold();
@@ -109,7 +109,7 @@ class RespConnectionTest {
 
     @Test
     void requestsPauseWhileTheClientDoesNotReadReplies() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT,
+        try (var node = new RealNode(RespConfig.DEFAULT,
                 bounds(10, 1024, 256 * 1024, Duration.ofSeconds(60)));
                 var client = node.connect()) {
             var value = "v".repeat(100_000);
@@ -131,8 +131,7 @@ class RespConnectionTest {
         assumeTrue(kind.isAvailable());
         var config = new RespConfig(Consistency.LINEARIZABLE,
                 new PortPassword(List.of(Bytes.utf8("secret"))), false);
-        try (var node = new FakeNode(config, FakeNode.BOUNDS,
-                EventLoops.open("resp-test", 1, kind));
+        try (var node = RealNode.with().config(config).loops(kind).start();
                 var client = node.connect()) {
             client.raw(RespClient.request("GET", "k").repeat(900)
                     + RespClient.request("AUTH", "secret"));
@@ -144,7 +143,7 @@ class RespConnectionTest {
 
     @Test
     void clientThatNeverReadsRepliesIsDisconnected() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT,
+        try (var node = new RealNode(RespConfig.DEFAULT,
                 bounds(10, 1024, 256 * 1024, Duration.ofMillis(100)));
                 var client = node.connect();
                 var other = node.connect()) {
@@ -162,7 +161,7 @@ class RespConnectionTest {
 
     @Test
     void partialRequestTimesOut() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT,
+        try (var node = new RealNode(RespConfig.DEFAULT,
                 bounds(10, 1024, 256 * 1024, Duration.ofMillis(100)));
                 var client = node.connect()) {
             client.raw("*2\r\n$3\r\nGET\r\n$1000\r\nab").assertEnded();
@@ -171,7 +170,7 @@ class RespConnectionTest {
 
     @Test
     void idleConnectionsStayOpenWithoutATimeout() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             assertEquals(List.of("timeout", "0"), client.say("CONFIG GET timeout"));
             assertEquals("+OK", client.say("CONFIG SET timeout 1"));
             assertEquals(List.of("timeout", "1"), client.say("CONFIG GET Time*"));
@@ -181,7 +180,7 @@ class RespConnectionTest {
 
     @Test
     void connectionAboveTheLimitGetsAnError() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT,
+        try (var node = new RealNode(RespConfig.DEFAULT,
                 bounds(1, 1024, 1 << 20, Duration.ofSeconds(60)));
                 var first = node.connect()) {
             assertEquals("+PONG", first.say("PING"));
@@ -200,11 +199,11 @@ class RespConnectionTest {
     void manyClientsConnectWhileTheNodeIsBusy() throws Exception {
         int count = Math.min(NetUtil.SOMAXCONN, 1_500);
         var clients = new ArrayList<RespClient>();
-        try (var node = new FakeNode()) {
+        try (var node = new RealNode()) {
             var connected = new CountDownLatch(1);
             var busy = CompletableFuture.runAsync(() -> {
                 try {
-                    node.store(_ -> connected.await(FakeNode.HANG.toSeconds(), TimeUnit.SECONDS));
+                    node.store(_ -> connected.await(RealNode.HANG.toSeconds(), TimeUnit.SECONDS));
                 } catch (Exception broken) {
                     throw new AssertionError(broken);
                 }
@@ -225,7 +224,7 @@ class RespConnectionTest {
     void unauthenticatedClientsAreLimited() throws Exception {
         var config = new RespConfig(Consistency.LINEARIZABLE,
                 new PortPassword(List.of(Bytes.utf8("secret"))), false);
-        try (var node = new FakeNode(config, FakeNode.BOUNDS); var client = node.connect()) {
+        try (var node = new RealNode(config, RealNode.BOUNDS); var client = node.connect()) {
             assertEquals("-NOAUTH Authentication required.", client.say("GET a"));
             assertEquals("-EXECABORT Transaction discarded because of: NOAUTH Authentication"
                     + " required.", client.say("EXEC"));
@@ -251,7 +250,7 @@ class RespConnectionTest {
 
     @Test
     void withoutAPasswordOnlyTheDefaultUserExists() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             assertTrue(((String) client.say("AUTH x")).startsWith("-ERR AUTH <password> called"));
             assertEquals("+OK", client.say("AUTH default x"));
             assertTrue(((String) client.say("AUTH you x")).startsWith("-WRONGPASS"));
@@ -263,7 +262,7 @@ class RespConnectionTest {
 
     @Test
     void protocolErrorFollowsEarlierReplies_andClosesTheConnection() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             node.hold();
             client.line("SET a 1").raw("*1\r\n!\r\n" + "x".repeat(1 << 20));
             node.awaitHeld(1);
@@ -277,12 +276,12 @@ class RespConnectionTest {
     /// Many clients read the error only after they have sent everything.
     @Test
     void clientThatStillSendsGetsTheProtocolError() throws Exception {
-        var usual = FakeNode.BOUNDS;
+        var usual = RealNode.BOUNDS;
         var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(),
                 usual.pipelineBytes(), usual.startedBytes(), usual.readsMax(),
                 usual.unsentBytesMax(), usual.heldBytesMax(), usual.trackedBytesMax(),
                 usual.silence(), Duration.ofMillis(500), usual.authTimeout(), usual.timeout());
-        try (var node = new FakeNode(RespConfig.DEFAULT, bounds); var client = node.connect()) {
+        try (var node = new RealNode(RespConfig.DEFAULT, bounds); var client = node.connect()) {
             client.raw("*1\r\n!\r\n");
             long start = System.nanoTime();
             while (System.nanoTime() - start < Duration.ofSeconds(3).toNanos())
@@ -295,29 +294,29 @@ class RespConnectionTest {
     /// Such a request is read to its end, so that the client can go on.
     @Test
     void requestAboveALimitIsRefusedByName() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = RealNode.with().lowestWriteLimit().start(); var client = node.connect()) {
             for (int mebibytes : new int[]{3, 24}) {
                 int length = mebibytes << 20;
-                assertEquals("-ERR value of " + length + " bytes is over the limit of 1048576",
-                        client.send("APPEND", "k", "v".repeat(length)).read());
                 assertEquals("-ERR key of " + length + " bytes is over the limit of 8192",
                         client.send("GET", "k".repeat(length)).read());
                 assertEquals("-ERR argument of " + length + " bytes is over the limit of 2097152",
-                        client.send("PING", "v".repeat(length)).read());
+                        client.send("CONFIG", "GET", "v".repeat(length)).read());
             }
-            assertEquals("-ERR value of 33554433 bytes is over the limit of 33554432",
-                    client.send("SET", "k", "v".repeat(Limits.STRING_BYTES_MAX + 1)).read());
-            var many = new String[41];
+            for (var command : List.of("SET", "APPEND")) {
+                assertEquals("-ERR value of 33554433 bytes is over the limit of 33554432",
+                        client.send(command, "k", "v".repeat(Limits.STRING_BYTES_MAX + 1)).read());
+            }
+            var many = new String[101];
             Arrays.fill(many, "v".repeat(900_000));
-            for (int i = 1; i < 41; i += 2)
+            for (int i = 1; i < many.length; i += 2)
                 many[i] = "k" + i;
             many[0] = "MSET";
-            assertEquals("-ERR command of 18000055 bytes is over the limit of 2097152",
+            assertEquals("-ERR command of 45000145 bytes is over the limit of 41943040",
                     client.send(many).read());
-            assertEquals("-ERR command of 80001 arguments is over the limit of 65536",
-                    client.raw("*80001\r\n$4\r\nMSET\r\n" + "$1\r\nk\r\n".repeat(80_000)).read());
-            assertEquals("+PONG", client.say("PING"));
-            assertEquals(List.of(), node.store(it -> List.copyOf(it.asked)));
+            var reply = client.raw("*600001\r\n$4\r\nMSET\r\n" + "$1\r\nk\r\n".repeat(600_000))
+                    .read();
+            assertEquals("-ERR command of 600000 arguments is over the limit of 537894", reply);
+            assertEquals(0L, client.say("DBSIZE"));
         }
     }
 
@@ -325,11 +324,11 @@ class RespConnectionTest {
     void requestAboveALimitMakesItsTransactionFail() throws Exception {
         var failed = "-EXECABORT Transaction discarded because of previous errors.";
         var long3 = "v".repeat(3 << 20);
-        try (var node = new FakeNode(); var client = node.connect()) {
-            client.line("MULTI").line("SET a 1").send("SET", "b", long3).line("EXEC");
+        try (var node = new RealNode(); var client = node.connect()) {
+            client.line("MULTI").line("SET a 1").send("SET", long3, "1").line("EXEC");
             assertEquals("+OK", client.read());
             assertEquals("+QUEUED", client.read());
-            assertTrue(((String) client.read()).startsWith("-ERR value of 3145728 bytes"));
+            assertTrue(((String) client.read()).startsWith("-ERR key of 3145728 bytes"));
             assertEquals(failed, client.read());
             client.send("WATCH", long3).line("MULTI").line("SET a 1").line("EXEC");
             assertTrue(((String) client.read()).startsWith("-ERR key of 3145728 bytes"));
@@ -345,8 +344,7 @@ class RespConnectionTest {
     @EnumSource
     void nodeThatStopsSendsAllReplies(Kind kind) throws Exception {
         assumeTrue(kind.isAvailable());
-        try (var node = new FakeNode(RespConfig.DEFAULT, FakeNode.BOUNDS,
-                EventLoops.open("resp-test", 1, kind));
+        try (var node = RealNode.with().loops(kind).socketLoops(0).start();
                 var client = node.connect()) {
             var value = "v".repeat(1 << 20);
             client.send("SET", "k", value).read();
@@ -355,6 +353,9 @@ class RespConnectionTest {
             node.hold();
             client.raw(RespClient.request("GET", "k").repeat(6));
             node.awaitHeld(6);
+            // The real store answers in later turns of the loop.
+            var found = node.read(new Read.Get(Bytes.utf8("k")));
+            node.store(it -> it.outcome = found);
             node.letGoAndStop();
             for (int i = 0; i < 12; i++)
                 assertEquals(value, client.read(), "reply " + i);
@@ -365,16 +366,16 @@ class RespConnectionTest {
     @Test
     void httpClientIsDisconnected() throws Exception {
         for (var first : List.of("POST / HTTP/1.1\r\n", "Host: x\r\n")) {
-            try (var node = new FakeNode(); var client = node.connect()) {
+            try (var node = new RealNode(); var client = node.connect()) {
                 client.raw(first + "SET a 1\r\n").assertEnded();
-                assertEquals(List.of(), node.store(it -> List.copyOf(it.asked)));
+                assertEquals(List.of(), node.asked());
             }
         }
     }
 
     @Test
     void quitIsTheLastReply() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             node.hold();
             client.line("SET a 1").line("QUIT").line("SET b 1");
             node.awaitHeld(1);
@@ -382,13 +383,13 @@ class RespConnectionTest {
             assertEquals("+OK", client.read());
             assertEquals("+OK", client.read());
             client.assertEnded();
-            assertEquals(List.of("Put"), node.store(it -> List.copyOf(it.asked)));
+            assertEquals(List.of("Put"), node.asked());
         }
     }
 
     @Test
     void halfClosedClientGetsItsReplies() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             node.hold();
             client.raw("SET a 1\r\nGET a\r\n").endOutput();
             node.awaitHeld(1);
@@ -401,7 +402,7 @@ class RespConnectionTest {
 
     @Test
     void disconnectedClientDoesNotAffectOthers() throws Exception {
-        try (var node = new FakeNode(); var other = node.connect()) {
+        try (var node = new RealNode(); var other = node.connect()) {
             node.hold();
             try (var client = node.connect()) {
                 client.line("SET a 1").line("GET a").line("WAIT 9 0");
@@ -421,7 +422,7 @@ class RespConnectionTest {
 
     @Test
     void clientReplySwitchesRepliesOff() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             client.line("CLIENT REPLY SKIP").line("SET a 1").line("GET a");
             assertEquals("1", client.read());
             client.line("CLIENT REPLY OFF").line("SET a 2").line("PING").line("GET a").line("foo")
@@ -434,7 +435,7 @@ class RespConnectionTest {
 
     @Test
     void clientReplyLeavesTheArrayOfATransactionComplete() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             for (var line : List.of("MULTI", "CLIENT REPLY SKIP", "PING"))
                 client.say(line);
             assertEquals(List.of("+OK", "+PONG"), client.say("EXEC"));
@@ -450,7 +451,7 @@ class RespConnectionTest {
 
     @Test
     void clientsOfIpv6AreListedAndEndedByTheirAddress() throws Exception {
-        try (var node = new FakeNode("::1");
+        try (var node = RealNode.with().host("::1").start();
                 var client = node.connect();
                 var other = node.connect()) {
             assertEquals("+PONG", other.say("PING"));
@@ -467,8 +468,7 @@ class RespConnectionTest {
     @EnumSource(Kind.class)
     void silentConnectionsAreProbed(Kind kind) throws Exception {
         assumeTrue(kind.isAvailable());
-        try (var node = new FakeNode(RespConfig.DEFAULT, FakeNode.BOUNDS,
-                EventLoops.open("resp-test", 1, kind)); var client = node.connect()) {
+        try (var node = RealNode.with().loops(kind).start(); var client = node.connect()) {
             assertEquals(List.of("tcp-keepalive", "300"), client.say("CONFIG GET tcp-keepalive"));
             var seconds = secondsToProbe(node.address.port(), client.port());
             assertTrue(seconds > 200 && seconds <= 300, "first probe after " + seconds + " s");

@@ -1,5 +1,9 @@
 package org.bellwether.resp;
 
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,9 +28,9 @@ import org.junit.jupiter.api.Timeout;
 class RespMemoryTest {
     @Test
     void replySizeIsLimited() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = RealNode.with().lowestWriteLimit().start(); var client = node.connect()) {
             client.send("SET", "k", "v".repeat(Limits.DEFAULT.valueBytesMax())).read();
-            int count = Limits.RESP_REPLY_BYTES_MAX / Limits.DEFAULT.valueBytesMax() + 1;
+            int count = Limits.WRITE_BYTES_MIN / Limits.DEFAULT.valueBytesMax() + 1;
             var words = new String[count + 1];
             Arrays.fill(words, "k");
             words[0] = "MGET";
@@ -37,7 +41,7 @@ class RespMemoryTest {
     }
 
     private static RespBounds withHeld(long bytes) {
-        var usual = FakeNode.BOUNDS;
+        var usual = RealNode.BOUNDS;
         return new RespBounds(usual.connectionsMax(), usual.pipelineMax(), usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(), bytes,
                 usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout(),
@@ -47,7 +51,7 @@ class RespMemoryTest {
     /// Each command can return 1 MiB, which is held until the reply is written.
     @Test
     void replySizeOfATransactionIsLimited() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             client.line("MULTI").raw(RespClient.request("COMMAND", "DOCS").repeat(3_000))
                     .line("SET k v").line("PUBLISH c x").line("EXEC");
             assertEquals("+OK", client.read());
@@ -58,22 +62,21 @@ class RespMemoryTest {
             assertTrue(replies.getFirst() instanceof List<?>);
             var refusal = "-ERR the replies before this one take more than 33554432 bytes; nothing"
                     + " was done";
-            assertEquals(List.of(refusal, "+OK", refusal), replies.subList(2_999, 3_002));
+            assertEquals(List.of(refusal, "+OK", 0L), replies.subList(2_999, 3_002));
             assertEquals("v", client.say("GET k"));
         }
     }
 
+    /// A sequence limits its reply, so the node reserves little for it.
     @Test
-    void fewWritesWithLargeResultsRunTogether() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+    void manyWritesWithLargeResultsTravelInSequences() throws Exception {
+        try (var node = new RealNode(); var client = node.connect()) {
             node.hold();
             client.raw(RespClient.request("GETSET", "k", "v").repeat(200)
                     + RespClient.request("SET", "k", "w", "GET").repeat(200)
                     + RespClient.request("GETEX", "k", "PERSIST").repeat(200));
-            // The limit follows the heap. The last command may exceed it.
-            int most = Math.ceilDiv(FakeNode.BOUNDS.unsentBytesMax(),
-                    Limits.DEFAULT.valueBytesMax());
-            node.awaitHeld(most);
+            Await.eagerly("a held request", () -> node.held() > 0);
+            assertEquals(Set.of("Sequence"), Set.copyOf(node.asked()));
             node.letGo();
             assertEquals("null", client.read());
             for (int i = 0; i < 200; i++)
@@ -86,8 +89,8 @@ class RespMemoryTest {
     /// The result of a failed condition contains the current value, but few replies show it.
     @Test
     void currentValueOfAFailedConditionIsDropped() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
-            client.send("SET", "k", "v".repeat(1 << 20)).read();
+        try (var node = new RealNode(); var client = node.connect()) {
+            node.write(new Command.Put(Bytes.utf8("k"), Bytes.wrap(new byte[1 << 20]))).orThrow();
             node.hold();
             client.raw(RespClient.request("SET", "k", "w", "NX").repeat(500)
                     + RespClient.request("SETNX", "k", "w").repeat(500));
@@ -102,7 +105,7 @@ class RespMemoryTest {
 
     @Test
     void fewReadsOfManyKeysRunTogether() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             var words = new String[101];
             Arrays.fill(words, "k");
             words[0] = "MGET";
@@ -118,35 +121,30 @@ class RespMemoryTest {
     /// They are held until the first request is answered.
     @Test
     void resultsBehindAnUnansweredRequestAreLimited() throws Exception {
-        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
+        try (var node = RealNode.with().socketLoops(0).start(); var client = node.connect()) {
             client.send("SET", "k", "v".repeat(1 << 20)).read();
             node.hold();
             client.line("GET first");
             node.awaitHeld(1);
             node.store(it -> it.holds = false);
-            client.raw(RespClient.request("GET", "k").repeat(100));
-            Await.eagerly("some to be asked", () -> asked(node) > 3);
+            int count = RealNode.BOUNDS.unsentBytesMax() / (1 << 20) + 1;
+            client.raw(RespClient.request("GET", "k").repeat(count));
+            Await.eagerly("their results", () -> node.heldBytes() >= (long) count << 20);
             // More requests do not start above the limit.
+            long before = node.heldBytes();
             client.raw(RespClient.request("GET", "k").repeat(20));
-            assertTrue(asked(node) <= 2 + FakeNode.BOUNDS.unsentBytesMax() / (1 << 20) + 1);
+            Await.eagerly("the further requests", () -> node.heldBytes() > before);
+            assertEquals(2 + count, node.asked().size());
             node.letGo();
             assertEquals("null", client.read());
-            for (int i = 0; i < 120; i++)
+            for (int i = 0; i < count + 20; i++)
                 assertEquals(1 << 20, ((String) client.read()).length());
-        }
-    }
-
-    private static int asked(FakeNode node) {
-        try {
-            return node.store(it -> it.asked.size());
-        } catch (Exception broken) {
-            throw new AssertionError(broken);
         }
     }
 
     @Test
     void readIsRefusedWhenMemoryIsFull() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT, withHeld(4 << 20));
+        try (var node = new RealNode(RespConfig.DEFAULT, withHeld(4 << 20));
                 var client = node.connect();
                 var other = node.connect()) {
             client.send("SET", "k", "v".repeat(1 << 20)).read();
@@ -163,16 +161,18 @@ class RespMemoryTest {
     @Test
     void waitingReadIsNotRunWhenMemoryIsFull() throws Exception {
         int most = 4 << 20;
-        try (var node = FakeNode.withoutSocketLoops(RespConfig.DEFAULT, withHeld(most));
+        try (var node = RealNode.with().socketLoops(0).bounds(withHeld(most)).start();
                 var client = node.connect()) {
-            client.send("SET", "k", "v".repeat(most / 4 - most / 4 / 32)).read();
+            int length = most / 4 - most / 4 / 32;
+            client.send("SET", "k", "v".repeat(length)).read();
+            long before = node.lookedUpBytes();
             node.hold();
             client.line("GET first");
             node.awaitHeld(1);
             node.store(it -> it.holds = false);
             client.raw(RespClient.request("GET", "k").repeat(40));
-            Await.eagerly("all to be asked", () -> asked(node) == 42);
-            assertEquals(4, (int) node.store(it -> it.found));
+            Await.eagerly("all to be asked", () -> node.asked().size() == 42);
+            Await.eagerly("the reads", () -> node.lookedUpBytes() - before >= 4L * length);
             node.letGo();
             // This client was served last.
             assertTrue(((String) client.read()).startsWith("-TRYAGAIN"));
@@ -180,33 +180,32 @@ class RespMemoryTest {
                 var reply = (String) client.read();
                 assertEquals(i >= 4, reply.startsWith("-TRYAGAIN"), "reply " + i);
             }
+            assertEquals(4, (node.lookedUpBytes() - before) / length);
         }
     }
 
     @Test
     void writesWithLargeResultsWaitForMemory() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT, withHeld(8 << 20));
-                var one = node.connect();
-                var two = node.connect()) {
+        var clients = new ArrayList<RespClient>();
+        try (var node = new RealNode(RespConfig.DEFAULT, withHeld(8 << 20));
+                var other = node.connect()) {
             node.hold();
-            one.raw(RespClient.request("GETSET", "a", "1").repeat(10));
-            node.awaitHeld(4);
-            two.raw(RespClient.request("GETSET", "b", "2").repeat(10)
-                    + RespClient.request("GET", "b"));
+            for (int i = 0; i < 100; i++)
+                clients.add(node.connect().line("GETSET k" + i + " v"));
+            Await.until("all requests", () -> other.say("CLIENT LIST").toString()
+                    .split("cmd=getset", -1).length > clients.size());
+            int started = node.held();
+            assertTrue(started > 0 && started < clients.size(), node.asked()::toString);
             // A write without a large result does not wait.
-            try (var third = node.connect()) {
-                third.line("SET c 3");
-                node.awaitHeld(5);
-                node.letGo();
-                assertEquals("+OK", third.read());
-            }
-            for (var client : List.of(one, two))
+            other.line("SET c 3");
+            node.awaitHeld(started + 1);
+            node.letGo();
+            assertEquals("+OK", other.read());
+            for (var client : clients)
                 assertEquals("null", client.read());
-            for (int i = 0; i < 9; i++) {
-                assertEquals("1", one.read());
-                assertEquals("2", two.read());
-            }
-            assertEquals("2", two.read());
+        } finally {
+            for (var client : clients)
+                client.close();
         }
     }
 
@@ -215,7 +214,7 @@ class RespMemoryTest {
     void largeWritesOfManyClientsWaitForEachOther() throws Exception {
         var large = "v".repeat(1 << 20);
         var clients = new ArrayList<RespClient>();
-        try (var node = new FakeNode(); var small = node.connect()) {
+        try (var node = new RealNode(); var small = node.connect()) {
             node.hold();
             for (int i = 0; i < 20; i++)
                 clients.add(node.connect().send("SET", "k", large).line("PING"));
@@ -243,7 +242,7 @@ class RespMemoryTest {
         var large = "v".repeat(1 << 20);
         int most = 32 << 20;
         var senders = new ArrayList<Future<Object>>();
-        try (var node = new FakeNode(RespConfig.DEFAULT, withHeld(most));
+        try (var node = new RealNode(RespConfig.DEFAULT, withHeld(most));
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             node.hold();
             for (int i = 0; i < 100; i++) {
@@ -264,7 +263,7 @@ class RespMemoryTest {
     /// Many clients, such as redis-py, send a whole pipeline before they read the first reply.
     @Test
     void pipelineCanBeSentBeforeItsRepliesAreRead() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             var key = "k".repeat(1_000);
             var value = "v".repeat(10_000);
             int count = 30_000;
@@ -281,7 +280,7 @@ class RespMemoryTest {
 
     @Test
     void clientThatNeverReadsIsDisconnectedWhenMemoryIsFull() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT, withHeld(32 << 20));
+        try (var node = new RealNode(RespConfig.DEFAULT, withHeld(32 << 20));
                 var client = node.connect();
                 var other = node.connect()) {
             var value = "v".repeat(900_000);
@@ -295,7 +294,7 @@ class RespMemoryTest {
     /// They take turns, where otherwise each would hold a part of its pipeline, and none could go on.
     @Test
     void pipelinesLargerThanTheMemoryAreServedTogether() throws Exception {
-        var usual = FakeNode.BOUNDS;
+        var usual = RealNode.BOUNDS;
         long most = 32 << 20;
         var small = new RespBounds(usual.connectionsMax(), usual.pipelineMax(), (int) most / 64,
                 usual.startedBytes(), usual.readsMax(), (int) most / 32, most,
@@ -304,7 +303,7 @@ class RespMemoryTest {
         int count = 12;
         var pipeline = RespClient.request("GETSET", "k", "v".repeat(1 << 20)).repeat(count);
         var clients = new ArrayList<Future<Integer>>();
-        try (var node = new FakeNode(RespConfig.DEFAULT, small);
+        try (var node = new RealNode(RespConfig.DEFAULT, small);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 12; i++) {
                 clients.add(threads.submit(() -> {
@@ -322,14 +321,14 @@ class RespMemoryTest {
         }
     }
 
-    private static boolean isStopped(FakeNode node, RespClient client) {
+    private static boolean isStopped(RealNode node, RespClient client) {
         return node.isConnected(client.port()) && !node.isRead(client.port());
     }
 
     @Test
     void heldWriteOfAClosedConnectionIsDropped() throws Exception {
         var large = "v".repeat(1 << 20);
-        try (var node = new FakeNode(); var first = node.connect()) {
+        try (var node = new RealNode(); var first = node.connect()) {
             node.hold();
             first.send("SET", "first", large);
             node.awaitHeld(1);
@@ -350,16 +349,16 @@ class RespMemoryTest {
     /// Like `maxmemory-clients` in Redis.
     @Test
     void clientWithTheMostMemoryIsDisconnected() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT, withHeld(4 << 20));
+        try (var node = new RealNode(RespConfig.DEFAULT, withHeld(4 << 20));
                 var small = node.connect();
                 var large = node.connect()) {
             for (var client : List.of(small, large))
                 assertEquals("+OK", client.say("MULTI"));
-            assertEquals("+QUEUED", small.send("SET", "a", "v".repeat(1 << 19)).read());
+            assertEquals("+QUEUED", small.send("SET", "a", "v".repeat(900_000)).read());
             for (int i = 0; i < 3; i++)
                 assertEquals("+QUEUED", large.send("SET", "b", "v".repeat(1 << 20)).read());
             try {
-                large.send("SET", "b", "v".repeat(900_000));
+                large.send("SET", "b", "v".repeat(400_000));
             } catch (IOException gone) {
                 // The connection can close while the client still sends.
             }
@@ -376,17 +375,17 @@ class RespMemoryTest {
 
     @Test
     void noEvictClientIsDisconnectedLast() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT, withHeld(4 << 20));
+        try (var node = new RealNode(RespConfig.DEFAULT, withHeld(4 << 20));
                 var small = node.connect();
                 var spared = node.connect()) {
             assertEquals("+OK", spared.say("CLIENT NO-EVICT ON"));
             assertTrue(((String) spared.say("CLIENT INFO")).contains(" flags=e "));
             for (var client : List.of(small, spared))
                 assertEquals("+OK", client.say("MULTI"));
-            assertEquals("+QUEUED", small.send("SET", "a", "v".repeat(1 << 19)).read());
+            assertEquals("+QUEUED", small.send("SET", "a", "v".repeat(900_000)).read());
             for (int i = 0; i < 3; i++)
                 assertEquals("+QUEUED", spared.send("SET", "b", "v".repeat(1 << 20)).read());
-            assertEquals("+QUEUED", spared.send("SET", "b", "v".repeat(900_000)).read());
+            assertEquals("+QUEUED", spared.send("SET", "b", "v".repeat(400_000)).read());
             small.assertEnded();
             try (var other = node.connect()) {
                 assertEquals("+OK", other.say("CLIENT NO-EVICT ON"));
@@ -400,7 +399,7 @@ class RespMemoryTest {
 
     @Test
     void memoryOfSmallCommandsIsCounted() throws Exception {
-        try (var node = FakeNode.withoutSocketLoops(); var client = node.connect()) {
+        try (var node = RealNode.with().socketLoops(0).start(); var client = node.connect()) {
             client.line("MULTI").raw(RespClient.request("PING").repeat(1_000));
             for (int i = 0; i <= 1_000; i++)
                 client.read();
@@ -418,7 +417,7 @@ class RespMemoryTest {
 
     @Test
     void waitingClientsShareOneViewOfTheCluster() throws Exception {
-        try (var node = new FakeNode()) {
+        try (var node = new RealNode()) {
             var clients = new ArrayList<RespClient>();
             try {
                 for (int i = 0; i < 50; i++) {
@@ -454,15 +453,14 @@ class RespMemoryTest {
     /// A key takes much more memory than its few bytes.
     @Test
     void memoryOfSmallKeysIsCounted() throws Exception {
-        try (var node = new FakeNode(RespConfig.DEFAULT, withHeld(64 << 10));
+        try (var node = new RealNode(RespConfig.DEFAULT, withHeld(64 << 10));
                 var client = node.connect()) {
-            var words = new String[2 * 1_500 + 1];
-            for (int i = 0; i < 1_500; i++) {
-                words[2 * i + 1] = "k" + i;
-                words[2 * i + 2] = "";
-            }
-            words[0] = "MSET";
-            assertEquals("+OK", client.send(words).read());
+            node.write(
+                    new Command.Batch(IntStream
+                            .range(0, 1_500).<Command.Single>mapToObj(
+                                    i -> new Command.Put(Bytes.utf8("k" + i), Bytes.EMPTY))
+                            .toList()))
+                    .orThrow();
             assertTrue(((String) client.say("KEYS *")).startsWith("-TRYAGAIN "));
             assertEquals(111, ((List<?>) client.say("KEYS k10*")).size());
         }
@@ -470,7 +468,7 @@ class RespMemoryTest {
 
     @Test
     void watchHoldsKeysButNoValues() throws Exception {
-        try (var node = new FakeNode(); var client = node.connect()) {
+        try (var node = new RealNode(); var client = node.connect()) {
             var words = new String[41];
             words[0] = "WATCH";
             for (int i = 1; i <= 40; i++) {

@@ -34,12 +34,12 @@ class RespTlsTest {
     private static final String VALUE = "v".repeat(1 << 20);
     private static final int UNSENT_BYTES_MAX = 1 << 20;
 
-    private FakeNode node;
+    private RealNode node;
 
-    private static FakeNode newNode(SecuritySettings settings, Duration authTimeout)
+    private static RealNode newNode(SecuritySettings settings, Duration authTimeout)
             throws Exception {
-        var usual = FakeNode.BOUNDS;
-        var node = new FakeNode(RespConfig.DEFAULT, new RespBounds(usual.connectionsMax(),
+        var usual = RealNode.BOUNDS;
+        var node = new RealNode(RespConfig.DEFAULT, new RespBounds(usual.connectionsMax(),
                 usual.pipelineMax(), usual.pipelineBytes(), usual.startedBytes(), usual.readsMax(),
                 UNSENT_BYTES_MAX, usual.heldBytesMax(), usual.trackedBytesMax(), usual.silence(),
                 usual.linger(), authTimeout, usual.timeout()));
@@ -50,7 +50,7 @@ class RespTlsTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = newNode(REQUIRED, FakeNode.HANG);
+        node = newNode(REQUIRED, RealNode.HANG);
     }
 
     @AfterEach
@@ -92,7 +92,7 @@ class RespTlsTest {
     @Test
     void plainConnectionsEndWhenTlsBecomesRequired() throws Exception {
         node.close();
-        node = newNode(REQUIRED.withRequired(false), FakeNode.HANG);
+        node = newNode(REQUIRED.withRequired(false), RealNode.HANG);
         try (var plain = UsersTest.connect(node, "admin"); var encrypted = logIn(socket())) {
             node.set(REQUIRED);
             plain.assertEnded();
@@ -111,7 +111,7 @@ class RespTlsTest {
     @Test
     void portThatWaivesTlsServesBothKindsOfClientsAfterALogin() throws Exception {
         node.close();
-        node = new FakeNode(RespConfig.DEFAULT.waiving(Waiver.TLS), FakeNode.BOUNDS);
+        node = new RealNode(RespConfig.DEFAULT.waiving(Waiver.TLS), RealNode.BOUNDS);
         node.set(REQUIRED.withRequired(false));
         node.renewCertificate(REQUIRED.withRequired(false));
         try (var early = UsersTest.connect(node, "admin")) {

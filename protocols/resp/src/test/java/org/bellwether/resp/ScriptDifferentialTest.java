@@ -28,17 +28,16 @@ class ScriptDifferentialTest {
     private static final int SCRIPTS = Integer.getInteger("bellwether.scripts", 1_000);
 
     private RealRedis redis;
-    private AutoCloseable node;
+    private RealNode node;
     private RespPair pair;
     private final List<String> differences = new ArrayList<>();
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
         redis = new RealRedis(dir);
-        // Only a real node has redelivery.
-        node = RealNode.REDELIVERS_ALL ? new RealNode(dir.resolve("node")) : new FakeNode();
+        node = new RealNode();
         pair = new RespPair("client", redis.connect(),
-                node instanceof RealNode real ? real.connect() : ((FakeNode) node).connect());
+                node.connect());
     }
 
     @AfterAll

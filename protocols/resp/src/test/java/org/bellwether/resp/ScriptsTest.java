@@ -1,11 +1,15 @@
 package org.bellwether.resp;
 
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Objects;
+import org.bellwether.api.ScriptEdit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.resp.UsersTest.ADMIN;
 import static org.bellwether.resp.UsersTest.ANNE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +24,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.testing.Await;
@@ -31,12 +34,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Scripts together with limits, users, transactions, channels and client-side caching.
 @Timeout(120)
-class ScriptsTest extends FakeNodeFixture {
+class ScriptsTest extends NodeFixture {
     private static final String CALL = "return redis.call(unpack(ARGV))";
     private static final String LIBRARY = """
             #!lua name=lib
             local calls = 0
             redis.register_function('count', function() calls = calls + 1 return calls end)""";
+
+    @Override
+    RealNode newNode() throws Exception {
+        return RealNode.with().lowestWriteLimit().start();
+    }
 
     private static void assertStartsWith(String start, Object reply) {
         assertTrue(reply.toString().startsWith(start), reply::toString);
@@ -65,55 +73,95 @@ class ScriptsTest extends FakeNodeFixture {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"',
             textBlock = """
-                    while true do pcall(function() while true do end end) end         | 2000000 steps
-                    while true do redis.pcall('get', 'k') end                         | 2000000 steps
-                    local s = string.rep('x', 2^23) while true do redis.pcall(s) end  | 2000000 steps
-                    local s = 'x' while true do s = s .. s end                        | 16777216 bytes of memory
                     local function f() return 1 + f() end f()                         | nested calls
                     local function f() return 1 + f() end error(select(2, pcall(f)))  | nested calls
                     local t = {} t[1] = t return t                                    | 1000 nested tables
-                    local s = string.rep('x', 2^20) return {s, s, s, s, s}            | 4194304 bytes of replies
-                    local t = {} for i = 1, 60 do t = {t, t} end return t             | 2000000 steps
-                    for i = 1, 3 do redis.pcall('set', i, string.rep('x', 2^20)) end  | 2097152 bytes in its writes
-                    redis.call('hset', 'h', 'f', string.rep('x', 2^20 + 1))           | 1048576 bytes in 'hset'
-                    redis.pcall('set', 'v', string.rep('x', 2^20 + 1))                | 1048576 bytes in 'set'
                     pcall(redis.call, 'get', string.rep('k', 9000))                   | 8192 bytes in 'get'
                     redis.call('setbit', 'b', 2^31, 1)                                | 33554432 bytes in 'setbit'
                     redis.call('setrange', 'b', 2^26, 1)                              | 33554432 bytes in 'setrange'
-                    redis.call('setbit', 'b', 2^24, 1) redis.call('get', 'b')         | 1048576 bytes in 'get'
-                    redis.call('publish', 'news', string.rep('x', 2^21))              | 1056768 bytes in 'publish'
                     """)
     void scriptOverALimitIsStopped_andLeavesNothing(String script, String limit) throws Exception {
-        try (var subscriber = node.connect()) {
-            subscriber.say("SUBSCRIBE news");
-            assertStartsWith("-ERR the script exceeded the limit of " + limit, client
-                    .eval("redis.call('set', 'k', 1) redis.call('publish', 'news', 1) " + script));
-            assertEquals(0L, client.say("DBSIZE"));
-            assertEquals(1L, inScript(client, "publish news 2"));
-            assertEquals(List.of("message", "news", "2"), subscriber.read());
-        }
+        assertStopped(node, script, "-ERR the script exceeded the limit of " + limit);
     }
 
     @ParameterizedTest
+    @Tag("integration")
     @CsvSource(delimiter = '|', quoteCharacter = '"',
             textBlock = """
-                    redis.call('lrange', 'l', 0, -1)           | 4194304 bytes in 'lrange'
-                    while redis.call('lpop', 'l') do end       | 4194304 bytes in the replies to its commands
+                    local s = 'x' while true do s = s .. s end                        | 125829120 bytes of memory
+                    local s = string.rep('x', 21 * 2^20) return {s, s}                | 41943040 bytes of replies
+                    redis.call('hset', 'h', 'f', string.rep('x', 2^25 + 1))           | 33554432 bytes in 'hset'
+                    redis.pcall('set', 'v', string.rep('x', 2^25 + 1))                | 33554432 bytes in 'set'
+                    redis.call('publish', 'news', string.rep('x', 33 * 2^20))         | 33562624 bytes in 'publish'
                     """)
-    void scriptThatTakesTooMuchFromAListIsStopped(String script, String limit) throws Exception {
-        for (int i = 0; i < 10; i++)
-            client.call("RPUSH", "jobs", "x".repeat(600_000));
-        assertStartsWith("-ERR the script exceeded the limit of " + limit,
-                client.eval("redis.call('rename', 'jobs', 'l') " + script));
-        assertEquals(10L, client.say("LLEN jobs"));
+    void scriptWithValuesOverALimitIsStopped_andLeavesNothing(String script, String limit)
+            throws Exception {
+        assertStopped(node, script, "-ERR the script exceeded the limit of " + limit);
+    }
+
+    @Test
+    @Tag("integration")
+    void scriptThatWritesTooMuchIsStopped_andLeavesNothing() throws Exception {
+        var reply = assertStopped(node,
+                "local s = string.rep('x', 2^20) for i = 1, 41 do redis.pcall('set', i, s) end",
+                "-ERR write of").toString();
+        assertTrue(reply.endsWith("bytes of changes is over the limit of 41943040"), reply);
+    }
+
+    private static RealNode impatientNode() throws Exception {
+        return RealNode.with().scriptTime(Duration.ofMillis(100)).start();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"while true do pcall(function() while true do end end) end",
+            "while true do redis.pcall('get', 'k') end",
+            "local s = string.rep('x', 2^23) while true do redis.pcall(s) end",
+            "local t = {} for i = 1, 60 do t = {t, t} end return t"})
+    void endlessScriptIsStopped_andLeavesNothing(String script) throws Exception {
+        try (var impatient = impatientNode()) {
+            assertOutOfTime(assertStopped(impatient, script, "-ERR"));
+        }
+    }
+
+    private static void assertOutOfTime(Object reply) {
+        assertTrue(reply.toString().matches("-ERR script of \\d+ ms is over the limit of 100"),
+                reply::toString);
+    }
+
+    /// Runs a script behind a write and a message, and returns its error.
+    private static Object assertStopped(RealNode on, String script, String error)
+            throws IOException {
+        try (var caller = on.connect(); var subscriber = on.connect()) {
+            subscriber.say("SUBSCRIBE news");
+            var reply = caller
+                    .eval("redis.call('set', 'k', 1) redis.call('publish', 'news', 1) " + script);
+            assertStartsWith(error, reply);
+            assertEquals(0L, caller.say("DBSIZE"));
+            assertEquals(1L, caller.say("PUBLISH news 2"));
+            assertEquals(List.of("message", "news", "2"), subscriber.read());
+            return reply;
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void scriptThatReadsTooMuchFromAListIsStopped() throws Exception {
+        client.call("RPUSH", "jobs", "x".repeat(1 << 20));
+        assertStartsWith("-ERR the script exceeded the limit of 41943040 bytes in 'sort'",
+                client.eval("""
+                        redis.call('rename', 'jobs', 'l')
+                        local words = {'sort', 'l', 'by', 'nosort'}
+                        for i = 1, 41 do table.insert(words, 'get') table.insert(words, '#') end
+                        redis.call(unpack(words))"""));
+        assertEquals(1L, client.say("LLEN jobs"));
     }
 
     @Test
     void commandOverALimitStopsTheTransactionOfAScript() throws Exception {
-        client.say("SETBIT long 20000000 1");
+        client.say("SET long 1");
         client.say("MULTI");
         client.eval("redis.call('set', 'k', 1)");
-        client.say("GET long");
+        client.say("SETBIT long 2147483648 1");
         client.say("DEL long");
         assertStartsWith("-ERR the script exceeded the limit of", client.say("EXEC"));
         assertEquals(List.of("long"), client.say("KEYS *"));
@@ -121,9 +169,7 @@ class ScriptsTest extends FakeNodeFixture {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            'keys', '*'                                      | ERR This Redis command is not allowed
             'command', 'count'                               | ERR This Redis command is not allowed
-            'set', '', 1                                     | ERR the key is empty
             'lolwut'                                         | ERR Unknown Redis command
             'hscan', 'h', 0, 'match', string.rep('?', 2000)  | ERR the pattern is too long
             """)
@@ -176,28 +222,22 @@ class ScriptsTest extends FakeNodeFixture {
         var library = "#!lua name=lib\nredis.register_function{function_name = 'f', callback ="
                 + " function() return redis.call('%s', 'k') end, flags = {%s}}";
         client.call("FUNCTION", "LOAD", library.formatted("incr", ""));
-        var writing = node.store(FakeStore::scripts).content();
+        var writing = Objects.requireNonNull(node.storedScripts()).content();
         client.call("FUNCTION", "LOAD", "REPLACE", library.formatted("get", "'no-writes'"));
 
         node.hold();
         client.line("FCALL f 0").line("FCALL f 0").line("GET k").line("FCALL f 0");
         node.awaitHeld(1);
-        node.store(store -> {
-            store.holds = false;
-            store.write(new Command.SetScripts(store.scripts().next(writing)), FakeNode.HANG,
-                    _ -> {});
-            return store;
-        });
+        node.write(new ScriptEdit(version() + 1, ScriptEdit.Kind.REPLACE, writing)).orThrow();
         node.letGo();
         for (var expected : List.of(1L, 2L, "2", 3L))
             assertEquals(expected, client.read());
     }
 
     @Test
-    void compilingAndLoadingHaveTheLimitsOfAScript() throws Exception {
+    void loadingHasTheLimitsOfAScript() throws Exception {
         var stopped = "-ERR the script exceeded the limit of";
         var tooLong = "local x = 1\n" + "x = x + 1 ".repeat(100_000);
-        assertStartsWith(stopped, client.eval(tooLong));
         assertStartsWith(stopped, client.call("SCRIPT", "LOAD", tooLong));
         assertStartsWith(stopped,
                 client.call("FUNCTION", "LOAD", "#!lua name=l\nwhile true do end"));
@@ -222,15 +262,19 @@ class ScriptsTest extends FakeNodeFixture {
                 assertFalse(reply.contains("the script has failed"), request + ": " + reply);
             }
         }
-        for (var listing : List.of("keys *", "scan 0", "randomkey"))
-            assertTrue(inScript(client, listing).toString().contains("cannot list keys"), listing);
     }
 
     @Test
-    void timeToLiveStandsStill_andRandomNumbersDiffer() throws Exception {
-        assertEquals(5_000L,
-                client.eval(
-                        "redis.call('set', 'k', 1, 'px', 5000) return redis.call('pttl', 'k')"));
+    void timeToLiveStandsStill() throws Exception {
+        assertEquals(0L, client.eval("""
+                redis.call('set', 'k', 1, 'px', 60000)
+                local before = redis.call('pttl', 'k')
+                for i = 1, 200000 do end
+                return before - redis.call('pttl', 'k')"""));
+    }
+
+    @Test
+    void randomNumbersDiffer() throws Exception {
         var random = "return {math.random(2^30), math.random(2^30)}";
         var seeded = client.eval("math.randomseed(7) " + random);
         var first = client.eval(random);
@@ -249,7 +293,7 @@ class ScriptsTest extends FakeNodeFixture {
     @Test
     void flushNeedsTheSettingOfTheClientsPort() throws Exception {
         assertEquals("+OK", inScript(client, "flushall"));
-        try (var guarded = new FakeNode(RespConfig.DEFAULT, FakeNode.BOUNDS);
+        try (var guarded = new RealNode(RespConfig.DEFAULT, RealNode.BOUNDS);
                 var other = guarded.connect()) {
             assertStartsWith("-NOPERM FLUSHALL",
                     other.eval("redis.call('set', 'k', 1) redis.call('flushall')"));
@@ -260,24 +304,15 @@ class ScriptsTest extends FakeNodeFixture {
     // Pipelines and transactions.
 
     @Test
-    void withoutSequencesScriptsRunTogetherWithWrites_orAloneIfTheyCannotWrite() throws Exception {
+    void scriptsKeepTheirPlaceInAPipeline() throws Exception {
         node.hold();
-        client.send("EVAL", CALL, "0", "incr", "k").line("INCR k")
-                .send("EVAL", CALL, "0", "incr", "k")
+        client.send("EVAL", CALL, "0", "incr", "k");
+        node.awaitHeld(1);
+        client.line("INCR k").send("EVAL", CALL, "0", "incr", "k")
                 .send("EVAL_RO", CALL, "0", "get", "k").line("GET k")
                 .send("EVAL", "#!lua flags=no-writes\n" + CALL, "0", "get", "k").line("PING");
-        node.awaitHeld(3);
-        node.store(store -> {
-            store.letGo();
-            store.holds = true;
-            return store;
-        });
-        for (long expected = 1; expected <= 3; expected++)
-            assertEquals(expected, client.read());
-        node.awaitHeld(1);
         node.letGo();
-        for (var expected : List.of("3", "3", "3", "+PONG"))
-            assertEquals(expected, client.read());
+        assertEquals(List.of(1L, 2L, 3L, "3", "3", "3", "+PONG"), client.read(7));
     }
 
     @ParameterizedTest
@@ -285,15 +320,10 @@ class ScriptsTest extends FakeNodeFixture {
     void pipelineHasFiftyMillisecondsOfScriptsInTheStore(int scriptMillis, int atOnce,
             boolean isQueued)
             throws Exception {
-        node.store(store -> {
-            store.claimsVersion5 = true;
-            var runner = store.programs;
-            store.programs = (code, draft) -> {
-                // The time follows the version and the kind of the output.
-                var output = ByteBuffer.wrap(runner.run(code, draft).toArray());
-                return Bytes.wrap(output.putLong(2, scriptMillis * 1_000_000L).array());
-            };
-            return store;
+        node.wrapScripts(runner -> (code, draft) -> {
+            // The time follows the version and the kind of the output.
+            var output = ByteBuffer.wrap(runner.run(code, draft).toArray());
+            return Bytes.wrap(output.putLong(2, scriptMillis * 1_000_000L).array());
         });
         assertEquals(0L, inScript(client, "exists k"));
         node.hold();
@@ -302,10 +332,10 @@ class ScriptsTest extends FakeNodeFixture {
         client.raw(request.repeat(200));
         node.awaitHeld(atOnce);
         try (var other = node.connect()) {
-            other.line("GET k");
+            other.line("INCR other");
             node.awaitHeld(atOnce + 1);
             node.letGo();
-            assertEquals(Integer.toString(atOnce), other.read());
+            assertEquals(1L, other.read());
         }
         for (long expected = 1; expected <= 200; expected++) {
             List<Object> replies = isQueued
@@ -316,7 +346,7 @@ class ScriptsTest extends FakeNodeFixture {
         }
     }
 
-    private Object execWithScript(String script) throws IOException {
+    private static Object execWithScript(RespClient client, String script) throws IOException {
         client.say("MULTI");
         client.say("SET before 1");
         assertEquals("+QUEUED", client.eval(script));
@@ -330,17 +360,19 @@ class ScriptsTest extends FakeNodeFixture {
         try (var other = node.connect()) {
             client.say("WATCH k");
             inScript(other, "set k 5");
-            assertEquals("null array", execWithScript(script));
+            assertEquals("null array", execWithScript(client, script));
             client.say("WATCH k absent");
             inScript(other, "get k");
-            assertEquals(List.of("+OK", 6L, "6"), execWithScript(script));
+            assertEquals(List.of("+OK", 6L, "6"), execWithScript(client, script));
         }
     }
 
     @Test
     void limitStopsTheWholeTransaction() throws Exception {
-        assertStartsWith("-ERR the script exceeded", execWithScript("while true do end"));
-        assertEquals(0L, client.say("DBSIZE"));
+        try (var impatient = impatientNode(); var caller = impatient.connect()) {
+            assertOutOfTime(execWithScript(caller, "while true do end"));
+            assertEquals(0L, caller.say("DBSIZE"));
+        }
     }
 
     @Test
@@ -405,8 +437,8 @@ class ScriptsTest extends FakeNodeFixture {
 
     @Test
     void replicaRedirectsClusterClientsByTheFirstKey() throws Exception {
-        try (var replica = FakeNode.forClusterClients(); var other = replica.connect()) {
-            replica.store(store -> store.leads = false);
+        try (var replica = RealNode.forClusterClients(); var other = replica.connect()) {
+            replica.cluster(it -> it.leads = false);
             var moved = other.say("SET k 1");
             assertStartsWith("-MOVED", moved);
             assertEquals(moved, other.say("EVAL return(1) 1 k"));
@@ -451,7 +483,6 @@ class ScriptsTest extends FakeNodeFixture {
             node.hold();
             anne.send("EVAL", CALL, "0", "incr", "app:n");
             node.awaitHeld(1);
-            node.store(store -> store.holds = false);
             node.set(UsersTest.with(ADMIN));
             node.letGo();
             assertStartsWith("-ERR The user executing the script can't access", anne.read());
@@ -472,8 +503,9 @@ class ScriptsTest extends FakeNodeFixture {
 
     // Loaded scripts.
 
-    private long version() throws Exception {
-        return node.store(store -> store.scripts().version());
+    private long version() {
+        var stored = node.storedScripts();
+        return stored == null ? 0 : stored.version();
     }
 
     @Test
@@ -499,53 +531,38 @@ class ScriptsTest extends FakeNodeFixture {
     }
 
     @Test
+    @Tag("integration")
     void beyondTheLimitAScriptStaysOnThisNode_andALibraryIsRefused() throws Exception {
-        var comment = "\n--" + "x".repeat(Limits.SCRIPTS_BYTES_MAX / 3);
-        client.call("SCRIPT", "LOAD", "return 1" + comment);
-        client.call("SCRIPT", "LOAD", "return 2" + comment);
-        var sha = client.call("SCRIPT", "LOAD", "return 3" + comment);
-        assertEquals(2, version());
-        assertEquals(3L, client.say("EVALSHA " + sha + " 0"));
+        var comment = "\n--" + "x".repeat(1 << 20);
+        int fitting = node.store(it -> it.real.writeLimits().scriptsBytesMax()) / comment.length();
+        for (int i = 0; i < fitting; i++)
+            client.call("SCRIPT", "LOAD", "return " + i + comment);
+        assertEquals(fitting, version());
+        var sha = client.call("SCRIPT", "LOAD", "return -1" + comment);
+        assertEquals(fitting, version());
+        assertEquals(-1L, client.say("EVALSHA " + sha + " 0"));
         assertStartsWith("-ERR scripts and functions of",
                 client.call("FUNCTION", "LOAD", LIBRARY + comment));
     }
 
     @Test
-    void underOlderRulesAScriptStaysOnThisNode_andALibraryIsRefused() throws Exception {
-        node.store(store -> store.refusesScripts = true);
-        assertEquals(1L,
-                client.say("EVALSHA_RO " + client.call("SCRIPT", "LOAD", "return 1") + " 0"));
-        assertStartsWith("-ERR this needs cluster version",
-                client.call("FUNCTION", "LOAD", LIBRARY));
-        assertEquals(0, version());
-    }
-
-    @Test
     void garbledScriptIsRefused() throws Exception {
         var seen = new CompletableFuture<Bytes>();
-        node.store(store -> {
-            var runner = store.programs;
-            store.programs = (code, draft) -> {
-                seen.complete(code);
-                return runner.run(code, draft);
-            };
-            return store;
+        node.wrapScripts(runner -> (code, draft) -> {
+            seen.complete(code);
+            return runner.run(code, draft);
         });
         inScript(client, "set k 1");
         var code = seen.join();
-        var outcomes = new ArrayList<Outcome>();
-        node.store(store -> {
-            for (int at = 0; at < code.length(); at++) {
-                var changed = code.toArray();
-                changed[at] ^= 0x40;
-                for (var garbled : List.of(changed, Arrays.copyOf(changed, at)))
-                    store.write(new Command.Program(Bytes.wrap(garbled)), FakeNode.HANG,
-                            outcomes::add);
-            }
-            return store;
-        });
-        for (int truncated = 1; truncated < outcomes.size(); truncated += 2)
-            assertInstanceOf(Outcome.Refused.class, outcomes.get(truncated));
+        int accepted = 0;
+        for (int at = 0; at < code.length(); at++) {
+            var changed = code.toArray();
+            changed[at] ^= 0x40;
+            node.write(new Command.Program(Bytes.wrap(changed)));
+            var truncated = new Command.Program(Bytes.wrap(Arrays.copyOf(changed, at)));
+            if (!(node.write(truncated) instanceof Outcome.Refused)) accepted++;
+        }
+        assertEquals(1, accepted, "only the last field, the ID of a pop, is optional");
         assertEquals("+OK", inScript(client, "set k 1"));
     }
 }

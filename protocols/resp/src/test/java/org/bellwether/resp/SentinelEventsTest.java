@@ -1,12 +1,12 @@
 package org.bellwether.resp;
 
+import java.util.concurrent.CompletableFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.resp.config.RespConfig;
 import org.bellwether.testing.Await;
@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Timeout;
 /// Tests the events of Redis Sentinel over real sockets.
 @Timeout(120)
 class SentinelEventsTest {
-    private FakeNode node;
+    private RealNode node;
     private RespClient listener;
     private RespClient speaker;
 
     @BeforeEach
     void start() throws Exception {
-        node = new FakeNode();
+        node = new RealNode().amongThree();
         listener = node.connect();
         speaker = node.connect();
     }
@@ -46,7 +46,7 @@ class SentinelEventsTest {
         Await.eagerly("the leader seen", () -> seen());
         listener.say("SUBSCRIBE +switch-master");
         var before = (List<?>) speaker.say("SENTINEL get-master-addr-by-name mymaster");
-        node.store(store -> store.leads = false);
+        node.cluster(it -> it.leads = false);
         var told = List.of(listener.read(), listener.read());
         var after = (List<?>) speaker.say("SENTINEL get-master-addr-by-name mymaster");
         var change = " " + before.get(0) + " " + before.get(1) + " " + after.get(0) + " "
@@ -60,9 +60,9 @@ class SentinelEventsTest {
     void newLeaderIsPublishedOnceItIsReady() throws Exception {
         listener.say("SUBSCRIBE +switch-master mark");
         listener.read();
-        node.store(store -> {
-            store.leads = false;
-            store.leaderServes = false;
+        node.cluster(it -> {
+            it.leads = false;
+            it.leaderServes = false;
             return true;
         });
         expect("null array", speaker, "SENTINEL get-master-addr-by-name mymaster");
@@ -70,7 +70,7 @@ class SentinelEventsTest {
                 ((List<?>) speaker.say("ROLE")).subList(0, 4));
         expect(1L, speaker, "PUBLISH mark 1");
         assertEquals(List.of("message", "mark", "1"), listener.read());
-        node.store(store -> store.leaderServes = true);
+        node.cluster(it -> it.leaderServes = true);
         assertEquals(List.of("message", "+switch-master",
                 "mymaster 10.0.0.1 6400 10.0.0.2 6400"), listener.read());
         expect(List.of("10.0.0.2", "6400"), speaker,
@@ -79,12 +79,12 @@ class SentinelEventsTest {
 
     @Test
     void questionDuringAnElectionGetsTheNewLeader() throws Exception {
-        node.store(store -> {
-            store.leaderServes = false;
-            return Objects.requireNonNull(store.loop).schedule(() -> {
-                store.leads = false;
-                store.leaderServes = true;
-            }, 100, TimeUnit.MILLISECONDS);
+        node.cluster(it -> {
+            it.leaderServes = false;
+            return CompletableFuture.runAsync(() -> {
+                it.leads = false;
+                it.leaderServes = true;
+            }, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, node.loop()));
         });
         expect(List.of("10.0.0.2", "6400"), speaker, "SENTINEL get-master-addr-by-name mymaster");
     }
@@ -93,15 +93,16 @@ class SentinelEventsTest {
     @Test
     void firstLeaderIsPublishedLikeAnyOther() throws Exception {
         var roles = new RespConfig.Roles("cache", false, false);
-        try (var fresh = FakeNode.withoutLeader(RespConfig.DEFAULT.withRoles(roles));
+        try (var fresh = RealNode.with().config(RespConfig.DEFAULT.withRoles(roles)).withoutLeader()
+                .start();
                 var client = fresh.connect()) {
             client.say("SUBSCRIBE +switch-master");
             try (var asking = fresh.connect()) {
                 expect("null array", asking, "SENTINEL get-master-addr-by-name cache");
             }
-            fresh.store(store -> {
-                store.leads = false;
-                store.hasLeader = true;
+            fresh.cluster(it -> {
+                it.leads = false;
+                it.hasLeader = true;
                 return true;
             });
             for (var name : List.of("cache", "mymaster"))
@@ -113,13 +114,13 @@ class SentinelEventsTest {
     @Test
     void deadLeaderIsPublishedAsDownUntilItReturns() throws Exception {
         listener.say("PSUBSCRIBE *");
-        node.store(store -> store.leads = false);
+        node.cluster(it -> it.leads = false);
         hears("+switch-master", "mymaster 10.0.0.1 6400 10.0.0.2 6400");
         hears("+slave", "slave 10.0.0.1:6400 10.0.0.1 6400 @ mymaster 10.0.0.2 6400");
         hears("+slave", "slave 10.0.0.3:6400 10.0.0.3 6400 @ mymaster 10.0.0.2 6400");
-        node.store(store -> {
-            store.leads = true;
-            store.silent.add(2);
+        node.cluster(it -> {
+            it.leads = true;
+            it.silent.add(2);
             return true;
         });
         var dead = "slave 10.0.0.2:6400 10.0.0.2 6400 @ mymaster 10.0.0.1 6400";
@@ -127,9 +128,9 @@ class SentinelEventsTest {
         hears("+slave", dead);
         hears("+sdown", dead);
         hears("+slave", "slave 10.0.0.3:6400 10.0.0.3 6400 @ mymaster 10.0.0.1 6400");
-        node.store(store -> store.silent.remove(2));
+        node.cluster(it -> it.silent.remove(2));
         hears("-sdown", dead);
-        node.store(store -> store.silent.add(2));
+        node.cluster(it -> it.silent.add(2));
         hears("+sdown", dead);
     }
 
@@ -137,32 +138,28 @@ class SentinelEventsTest {
     @Test
     void replicasStayOnlineWhileTheLeaderHangs() throws Exception {
         listener.say("PSUBSCRIBE *");
-        node.store(store -> store.leads = false);
+        node.cluster(it -> it.leads = false);
         hears("+switch-master", "mymaster 10.0.0.1 6400 10.0.0.2 6400");
         hears("+slave", "slave 10.0.0.1:6400 10.0.0.1 6400 @ mymaster 10.0.0.2 6400");
         hears("+slave", "slave 10.0.0.3:6400 10.0.0.3 6400 @ mymaster 10.0.0.2 6400");
-        int looks = node.store(store -> {
-            store.silent.add(3);
-            store.toldAgo = Duration.ofSeconds(5);
-            return store.clusterLooks;
+        node.cluster(it -> {
+            it.toldAgo = Duration.ofSeconds(5);
+            return it.silent.add(3);
         });
+        int looks = clusterLooks();
         Await.eagerly("others to be looked at",
                 () -> clusterLooks() > looks + 2);
-        node.store(store -> {
-            store.silent.clear();
-            store.silent.add(1);
-            store.toldAgo = Duration.ZERO;
+        node.cluster(it -> {
+            it.silent.clear();
+            it.silent.add(1);
+            it.toldAgo = Duration.ZERO;
             return true;
         });
         hears("+sdown", "slave 10.0.0.1:6400 10.0.0.1 6400 @ mymaster 10.0.0.2 6400");
     }
 
     private int clusterLooks() {
-        try {
-            return node.store(store -> store.clusterLooks);
-        } catch (Exception broken) {
-            throw new AssertionError(broken);
-        }
+        return node.store(it -> it.clusterLooks);
     }
 
     private void hears(String channel, String text) throws IOException {
@@ -172,17 +169,11 @@ class SentinelEventsTest {
     @Test
     void leaderCheckContinuesAfterAnError() throws Exception {
         listener.say("SUBSCRIBE +switch-master");
-        node.store(store -> store.broken = true);
-        Await.eagerly("a failed check", () -> {
-            try {
-                return node.store(store -> store.brokenLooks) > 0;
-            } catch (Exception broken) {
-                throw new AssertionError(broken);
-            }
-        });
-        node.store(store -> {
-            store.broken = false;
-            store.leads = false;
+        node.cluster(it -> it.broken = true);
+        Await.eagerly("a failed check", () -> node.cluster(it -> it.brokenLooks) > 0);
+        node.cluster(it -> {
+            it.broken = false;
+            it.leads = false;
             return true;
         });
         assertEquals(List.of("message", "+switch-master",
@@ -200,7 +191,7 @@ class SentinelEventsTest {
     /// The commands are those of StackExchange.Redis.
     @Test
     void onlyAConnectionThatBeginsWithSentinelIsToldItHasOne() throws Exception {
-        try (var node = new FakeNode();
+        try (var node = new RealNode();
                 var ofSentinel = node.connect();
                 var ofServer = node.connect()) {
             for (var command : List.of("HELLO 2", "SENTINEL MASTERS", "INFO replication", "PING"))

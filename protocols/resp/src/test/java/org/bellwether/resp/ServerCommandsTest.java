@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.bellwether.resp.commands.AllCommands;
@@ -42,6 +41,7 @@ class ServerCommandsTest extends CommandFixture {
 
     @Test
     void infoSections() throws Exception {
+        node.amongThree();
         var all = text("INFO");
         assertTrue(all.contains("# Server\r\nredis_version:7.4.0\r\n"), all);
         assertTrue(all.contains("\r\n\r\n# Replication\r\nrole:master\r\n"), all);
@@ -65,11 +65,7 @@ class ServerCommandsTest extends CommandFixture {
         client.say("MGET a b c");
         client.say("NOPE");
         client.say("SET short 1 PX 1");
-        node.store(it -> {
-            it.pass(Duration.ofSeconds(1));
-            return true;
-        });
-        client.say("SET short 2");
+        Await.until("the expiry", () -> !text("INFO stats").contains("expired_keys:0"));
         var stats = text("INFO stats");
         for (var line : List.of("keyspace_hits:2", "keyspace_misses:2", "total_error_replies:1",
                 "expired_keys:1"))

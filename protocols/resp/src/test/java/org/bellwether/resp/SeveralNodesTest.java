@@ -26,7 +26,6 @@ import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
@@ -57,7 +56,7 @@ class SeveralNodesTest {
         var config = test.getTags().contains(ELECTS) ? ClusterConfig.DEFAULT : LocalCluster.STEADY;
         var compactsEarly = new MaintenanceConfig(256 << 10, Duration.ofMillis(200), 0,
                 Duration.ZERO, 64 << 20, Duration.ofSeconds(1), 64 << 10, 0);
-        ports = new RespCluster(dir, config, compactsEarly, RulesVersion.NEWEST);
+        ports = new RespCluster(dir, config, compactsEarly);
         cluster = ports.cluster;
         leader = cluster.leader();
         replica = cluster.replica();

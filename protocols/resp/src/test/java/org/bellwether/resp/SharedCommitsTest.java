@@ -25,7 +25,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.raft.Message;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.testing.Await;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.AfterEach;
@@ -69,7 +68,7 @@ class SharedCommitsTest {
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        ports = new RespCluster(dir, RulesVersion.NEWEST);
+        ports = new RespCluster(dir);
         leader = ports.cluster.leader();
         replica = ports.cluster.replica();
         admin = ports.connect(leader);

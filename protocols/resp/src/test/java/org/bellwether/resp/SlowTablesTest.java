@@ -25,7 +25,7 @@ class SlowTablesTest {
 
     private static void whileWriting(Path dir, String reads, Reader reader) throws Exception {
         var done = new AtomicBoolean();
-        try (var node = new RealNode(dir, new SlowTables(20261222));
+        try (var node = RealNode.with().logIn(dir).tables(new SlowTables(20261222)).start();
                 var client = node.connect();
                 var writer = node.connect()) {
             assertEquals("+OK", writer.say("MSET a 0 b 0 c 0"));

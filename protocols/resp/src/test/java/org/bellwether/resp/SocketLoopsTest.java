@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.bellwether.frontend.loop.EventLoops;
-import org.bellwether.storage.MemoryStorage;
 import org.bellwether.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +27,7 @@ class SocketLoopsTest {
     void longPipelinesAreAnsweredInOrder_alsoIfTheClientReadsLate(EventLoops.Kind kind)
             throws Exception {
         assumeTrue(kind.isAvailable(), "this machine has no " + kind);
-        try (var node = FakeNode.withSocketLoops(kind);
+        try (var node = RealNode.with().loops(kind).socketLoops(2).start();
                 var first = node.connect();
                 var second = node.connect()) {
             var clients = List.of(first, second);
@@ -56,7 +55,7 @@ class SocketLoopsTest {
     void clientThatClosesItsSendingSideGetsAllReplies(EventLoops.Kind kind) throws Exception {
         assumeTrue(kind.isAvailable(), "this machine has no " + kind);
         int commands = 3_000;
-        try (var node = FakeNode.withSocketLoops(kind);
+        try (var node = RealNode.with().loops(kind).socketLoops(2).start();
                 var socket = new Socket(node.address.host(), node.address.port())) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream().write("SET key value\r\n".repeat(commands).getBytes(UTF_8));
@@ -69,7 +68,8 @@ class SocketLoopsTest {
     @Test
     void getIsAnsweredByTheSocketsLoop_unlessItNeedsMoreThanAValue(@TempDir Path dir)
             throws Exception {
-        try (var node = new RealNode(dir, new MemoryStorage(), 2); var client = node.connect()) {
+        try (var node = RealNode.with().logIn(dir).socketLoops(2).start();
+                var client = node.connect()) {
             for (var request : List.of("HSET hash f v", "SET large " + "v".repeat(40_000),
                     "APPEND large " + "v".repeat(40_000), "SELECT 3", "SET k v"))
                 client.say(request);
@@ -93,7 +93,7 @@ class SocketLoopsTest {
     void eachReadSeesTheWriteBeforeIt_howeverTheBytesArrive(@TempDir Path dir) throws Exception {
         long seed = Long.getLong("bellwether.seed", 1);
         var random = new SplittableRandom(seed);
-        try (var node = new RealNode(dir, new MemoryStorage(), 2);
+        try (var node = RealNode.with().logIn(dir).socketLoops(2).start();
                 var socket = new Socket(node.address.host(), node.address.port())) {
             socket.setTcpNoDelay(true);
             long counter = 0;

@@ -21,17 +21,17 @@ final class Talk {
     private final SplittableRandom random;
     private final RedisWords words;
     private final int protocol;
-    private final FakeNode node;
+
     private final List<RespPair> speakers;
     private final RespPair listener;
     private final boolean heard;
     private final List<String> said = new ArrayList<>();
 
-    Talk(long seed, int protocol, FakeNode node, List<RespPair> speakers, RespPair listener) {
+    Talk(long seed, int protocol, List<RespPair> speakers, RespPair listener) {
         this.random = new SplittableRandom(seed);
         this.words = new RedisWords(random);
         this.protocol = protocol;
-        this.node = node;
+
         this.speakers = speakers;
         this.listener = listener;
         this.heard = seed % HEARD_EVERY == 0;
@@ -54,7 +54,6 @@ final class Talk {
     }
 
     private void begin() throws Exception {
-        node.store(store -> store.followsClock = true);
         // Discards messages of the previous conversation.
         for (var client : List.of(listener.theirs, listener.ours)) {
             client.send("RESET");
@@ -156,7 +155,7 @@ final class Talk {
         while (true) {
             var replies = say(client, exists);
             if (replies.equals(new RespPair.Replies(0L, 0L))) break;
-            if (System.nanoTime() - start > FakeNode.HANG.toNanos()) return difference(replies);
+            if (System.nanoTime() - start > RealNode.HANG.toNanos()) return difference(replies);
             said.removeLast();
         }
         said.removeLast();

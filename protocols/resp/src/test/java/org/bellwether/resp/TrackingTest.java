@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests which invalidations clients with `CLIENT TRACKING` receive, and when.
 @Timeout(120)
 class TrackingTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// The commands of a client that caches keys (`a`) and of one that changes them (`b`). At `=`, the invalidations are
     /// compared.
     private static final List<String> LINES = List.of("a CLIENT GETREDIR", "a CLIENT TRACKINGINFO",
@@ -104,7 +102,7 @@ class TrackingTest {
         try (var redis = new RealRedis(dir); var a = redis.connect(); var b = redis.connect()) {
             theirs = said(a, b);
         }
-        try (var node = new FakeNode(); var a = node.connect(); var b = node.connect()) {
+        try (var node = new RealNode(); var a = node.connect(); var b = node.connect()) {
             var ours = said(a, b);
             for (int i = 0; i < theirs.size(); i++)
                 assertEquals(theirs.get(i), ours.get(i), "after " + ours.subList(0, i));
@@ -115,7 +113,7 @@ class TrackingTest {
         return List.of("push", "invalidate", keys);
     }
 
-    private static RespClient tracking(FakeNode node, String options) throws Exception {
+    private static RespClient tracking(RealNode node, String options) throws Exception {
         var client = node.connect();
         client.say("HELLO 3");
         assertEquals("+OK", client.say("CLIENT TRACKING ON" + options));
@@ -125,37 +123,39 @@ class TrackingTest {
     /// Otherwise the client would drop nothing, and then cache a stale value for good.
     @Test
     void invalidationFollowsTheReplyToARunningRead() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, ""); var b = node.connect()) {
+        try (var node = new RealNode(); var a = tracking(node, ""); var b = node.connect()) {
             b.say("SET k old");
             node.hold();
-            a.line("GET k");
+            a.line("GET first");
             node.awaitHeld(1);
-            node.store(store -> {
-                store.letGo();
-                store.write(new Command.Put(Bytes.utf8("k"), Bytes.utf8("new")), TIMEOUT, _ -> {
-                });
-                return true;
-            });
-            assertEquals("old", a.read());
-            assertEquals(stale(List.of("k")), a.read());
+            a.line("GET k");
+            node.awaitHeld(2);
+            // The reply with the old value waits behind the first one.
+            node.letLastGo();
+            Await.eagerly("the read", () -> node.lookedUpBytes() > 0);
+            put(node, "k");
+            node.letGo();
+            assertEquals(List.of("null", "old", stale(List.of("k"))), a.read(3));
         }
+    }
+
+    private static void put(RealNode node, String key) {
+        node.write(new Command.Put(Bytes.utf8(key), Bytes.utf8("new"))).orThrow();
     }
 
     @Test
     void changeDuringAReadIsNotMissed() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, ""); var b = node.connect()) {
+        try (var node = new RealNode(); var a = tracking(node, ""); var b = node.connect()) {
             node.hold();
             a.line("GET k");
             node.awaitHeld(1);
             b.line("SET k first");
             node.awaitHeld(2);
-            node.store(store -> {
-                store.letGoBackwards();
-                return true;
-            });
+            node.letLastGo();
+            assertEquals("+OK", b.read());
+            node.letGo();
             assertEquals("first", a.read());
             assertEquals(stale(List.of("k")), a.read(), "an unnecessary invalidation is harmless");
-            b.read();
             b.say("SET k second");
             assertEquals(stale(List.of("k")), a.read());
         }
@@ -164,56 +164,46 @@ class TrackingTest {
     /// Otherwise a client with a constant load would never receive them.
     @Test
     void invalidationsDoNotWaitForLaterReads() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, " BCAST"); var b = node.connect()) {
+        try (var node = new RealNode(); var a = tracking(node, " BCAST")) {
             node.hold();
             a.line("GET x");
             node.awaitHeld(1);
-            node.store(store -> {
-                store.letGo();
-                store.write(new Command.Put(Bytes.utf8("k"), Bytes.utf8("v")), TIMEOUT, _ -> {
-                });
-                store.holds = true;
-                return true;
-            });
+            put(node, "k");
+            node.letGoAndHold();
             assertEquals("null", a.read());
             assertEquals(stale(List.of("k")), a.read());
+
             a.line("GET y");
             node.awaitHeld(1);
             // The invalidation of a later change follows that reply.
-            node.store(store -> {
-                store.holds = false;
-                store.write(new Command.Put(Bytes.utf8("l"), Bytes.utf8("v")), TIMEOUT, _ -> {
-                });
-                store.write(new Command.Put(Bytes.utf8("m"), Bytes.utf8("v")), TIMEOUT, _ -> {
-                });
-                store.letGo();
-                return true;
-            });
+            put(node, "l");
+            put(node, "m");
+            node.letGo();
             assertEquals("null", a.read());
             assertEquals(stale(List.of("l", "m")), a.read());
-            b.say("PING");
         }
     }
 
     @Test
     void expiredKeysAreInvalidated() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, ""); var b = node.connect()) {
-            b.say("SET k 1 PX 10");
-            assertEquals("1", a.say("GET k"));
-            node.store(store -> {
-                store.pass(Duration.ofMillis(10));
-                store.pass(Duration.ofMillis(10));
-                return true;
+        try (var node = new RealNode(); var a = tracking(node, "")) {
+            // A key that has expired before its read is not invalidated again.
+            Await.until("a read before the expiry", () -> {
+                try (var b = node.connect()) {
+                    b.say("SET k 1 PX 100");
+                }
+                return reply(a.line("GET k"), new TreeSet<>()).equals("1");
             });
             assertEquals(stale(List.of("k")), a.read());
+            assertEquals("null", a.say("GET k"));
         }
     }
 
     @Test
     void keysAboveTheMemoryLimitAreInvalidated() throws Exception {
         var rest = "x".repeat(Limits.DEFAULT.keyBytesMax() - 10);
-        long keys = FakeNode.BOUNDS.trackedBytesMax() / rest.length() + 1;
-        try (var node = new FakeNode(); var a = tracking(node, "")) {
+        long keys = RealNode.BOUNDS.trackedBytesMax() / rest.length() + 1;
+        try (var node = new RealNode(); var a = tracking(node, "")) {
             assertEquals("null", a.send("GET", "0" + rest).read());
             for (int i = 1; i <= keys; i++) {
                 var reply = a.send("GET", i + rest).read();
@@ -227,7 +217,7 @@ class TrackingTest {
 
     @Test
     void tooManyInvalidationsBecomeOneForAllKeys() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, " BCAST"); var b = node.connect()) {
+        try (var node = new RealNode(); var a = tracking(node, " BCAST"); var b = node.connect()) {
             var words = new ArrayList<>(List.of("MSET"));
             int most = Limits.RESP_STALE_BYTES_MAX / Limits.RESP_STALE_KEY_BYTES;
             for (int i = 0; i < most; i++)
@@ -241,16 +231,16 @@ class TrackingTest {
 
     @Test
     void clientsOfACutOffNodeCacheNothing() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, ""); var b = node.connect()) {
+        try (var node = new RealNode(); var a = tracking(node, ""); var b = node.connect()) {
             b.say("SET k 1");
             a.say("GET k");
-            node.store(store -> store.hasLeader = false);
+            node.cluster(it -> it.hasLeader = false);
             assertEquals(stale("null"), a.read());
             // Local reads still work, but this node learns of no changes.
             a.line("GET k");
             assertEquals("1", a.read());
             assertEquals(stale(List.of("k")), a.read());
-            node.store(store -> store.hasLeader = true);
+            node.cluster(it -> it.hasLeader = true);
             Await.eagerly("reads that may be kept", () -> {
                 try {
                     a.line("GET k");
@@ -272,7 +262,7 @@ class TrackingTest {
     /// RESP2 has no type for invalidations, so they arrive as messages of a channel.
     @Test
     void redirectSendsInvalidationsToAnotherConnection() throws Exception {
-        try (var node = new FakeNode();
+        try (var node = new RealNode();
                 var a = node.connect();
                 var b = node.connect();
                 var listener = node.connect()) {
@@ -305,7 +295,7 @@ class TrackingTest {
     /// `WAIT` can block without a limit.
     @Test
     void invalidationsArriveDuringWait() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, ""); var b = node.connect()) {
+        try (var node = new RealNode(); var a = tracking(node, ""); var b = node.connect()) {
             a.say("SET own 1");
             a.say("GET k");
             a.line("WAIT 2 0");
@@ -316,7 +306,7 @@ class TrackingTest {
 
     @Test
     void trackingOptionsCannotChangeInATransaction() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, " OPTIN")) {
+        try (var node = new RealNode(); var a = tracking(node, " OPTIN")) {
             for (var line : List.of("CLIENT TRACKING OFF", "CLIENT CACHING YES")) {
                 a.say("MULTI");
                 assertEquals("-ERR Command not allowed inside a transaction", a.say(line));
@@ -328,15 +318,15 @@ class TrackingTest {
     /// This node does not run the command, so it must not track its keys.
     @Test
     void cachingAppliesToARedirectedCommand() throws Exception {
-        try (var node = FakeNode.forClusterClients();
+        try (var node = RealNode.forClusterClients();
                 var b = node.connect()) {
-            node.store(store -> store.leads = false);
+            node.cluster(it -> it.leads = false);
             try (var a = tracking(node, " OPTOUT")) {
                 a.say("READONLY");
                 a.say("CLIENT CACHING NO");
                 assertTrue(a.say("SET x 1").toString().startsWith("-MOVED"));
                 a.say("GET z");
-                node.store(store -> store.leads = true);
+                node.cluster(it -> it.leads = true);
                 b.say("SET z 1");
                 assertEquals(stale(List.of("z")), a.read());
             }
@@ -345,8 +335,8 @@ class TrackingTest {
 
     @Test
     void cutOffNodeInvalidatesBroadcastPrefixes() throws Exception {
-        try (var node = new FakeNode(); var a = tracking(node, " BCAST")) {
-            node.store(store -> store.hasLeader = false);
+        try (var node = new RealNode(); var a = tracking(node, " BCAST")) {
+            node.cluster(it -> it.hasLeader = false);
             assertEquals(stale("null"), a.read());
             assertEquals("null", a.say("GET k"));
             assertEquals(stale(List.of("k")), a.read());
@@ -355,7 +345,7 @@ class TrackingTest {
 
     @Test
     void closedConnectionLeavesNoTrackedKeys() throws Exception {
-        try (var node = new FakeNode(); var b = node.connect()) {
+        try (var node = new RealNode(); var b = node.connect()) {
             try (var a = tracking(node, ""); var c = tracking(node, " BCAST PREFIX x PREFIX y")) {
                 for (int i = 0; i < 100; i++)
                     a.say("GET k" + i);
@@ -378,7 +368,7 @@ class TrackingTest {
 
     @Test
     void memoryOfWaitingInvalidationsIsCounted() throws Exception {
-        try (var node = new FakeNode(); var a = node.connect(); var b = node.connect()) {
+        try (var node = new RealNode(); var a = node.connect(); var b = node.connect()) {
             a.say("HELLO 3");
             assertEquals("+OK", a.say("CLIENT TRACKING ON BCAST"));
             node.hold();

@@ -3,13 +3,11 @@ package org.bellwether.resp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// `KEYS`, `SCAN` and `RANDOMKEY` inside `MULTI`, in which redis-py sends every pipeline.
 @Timeout(120)
@@ -18,8 +16,8 @@ class TransactionScansTest {
     private RespClient client;
 
     @BeforeEach
-    void start(@TempDir Path dir) throws Exception {
-        node = new RealNode(dir);
+    void start() throws Exception {
+        node = new RealNode();
         client = node.connect();
         assertEquals("+OK", client.say("MSET a 1 b 2 c 3"));
     }

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests transactions of clients that do not wait for replies.
 @Timeout(120)
-class TransactionTest extends FakeNodeFixture {
+class TransactionTest extends NodeFixture {
     private static final String ABORTED = "-EXECABORT Transaction discarded because of previous errors.";
 
     @Override
-    FakeNode newNode() throws Exception {
-        return FakeNode.forClusterClients();
+    RealNode newNode() throws Exception {
+        return RealNode.forClusterClients();
     }
 
     private void assertExecFailsAfter(String error) throws Exception {
@@ -64,12 +64,12 @@ class TransactionTest extends FakeNodeFixture {
 
     @Test
     void execFailsAfterARedirectedWatch() throws Exception {
-        node.store(it -> it.leads = false);
+        node.cluster(it -> it.leads = false);
         client.line("WATCH k").line("PING");
         var moved = (String) client.read();
         assertTrue(moved.startsWith("-MOVED"), moved);
         assertEquals("+PONG", client.read());
-        node.store(it -> it.leads = true);
+        node.cluster(it -> it.leads = true);
         assertEquals("+OK", client.say("MULTI"));
         assertEquals("+QUEUED", client.say("SET k c"));
         assertEquals(ABORTED, client.say("EXEC"));
@@ -110,8 +110,8 @@ class TransactionTest extends FakeNodeFixture {
             client.say("INCR n");
             client.say("PUBLISH ch lost");
             node.store(it -> it.outcome = new Outcome.Unknown("the leader was lost"));
-            assertEquals("-UNKNOWN the leader was lost; it may have happened or may yet;"
-                    + " nothing was published", client.say("EXEC"));
+            assertEquals("-UNKNOWN the leader was lost; it may have happened or may yet",
+                    client.say("EXEC"));
             client.say("PUBLISH ch m");
             assertEquals(List.of(HEARD), listener.read());
         }

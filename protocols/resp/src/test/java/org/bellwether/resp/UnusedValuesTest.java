@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAccumulator;
 import org.bellwether.raft.Message;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +18,7 @@ class UnusedValuesTest {
     /// The receipt in the log has the outcomes that the leader sends to the replica.
     @Test
     void aValueThatNoReplyShowsStaysOnTheLeader(@TempDir Path dir) throws Exception {
-        try (var ports = new RespCluster(dir, RulesVersion.NEWEST)) {
+        try (var ports = new RespCluster(dir)) {
             var client = ports.connect(ports.cluster.replica());
             var entryBytesMax = new LongAccumulator(Math::max, 0);
             ports.cluster.leader().transport.sendFilter = message -> {

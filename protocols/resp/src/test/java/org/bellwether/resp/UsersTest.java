@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Redis clients of a cluster with users. Where Redis 7.0.15 has the same error, its text is expected.
 @Timeout(120)
-class UsersTest extends FakeNodeFixture {
+class UsersTest extends NodeFixture {
     static final String NO_KEY = "-NOPERM this user has no permissions to access one of the keys used as arguments";
     static final String NO_CHANNEL = "-NOPERM this user has no permissions to access one of the channels used as arguments";
     static final String NO_AUTH = "-NOAUTH Authentication required.";
@@ -55,7 +55,7 @@ class UsersTest extends FakeNodeFixture {
         }
     }
 
-    static RespClient connect(FakeNode node, String user) throws Exception {
+    static RespClient connect(RealNode node, String user) throws Exception {
         var connected = node.connect();
         assertEquals("+OK", connected.say("AUTH " + user + " pw"));
         return connected;
@@ -77,8 +77,8 @@ class UsersTest extends FakeNodeFixture {
     }
 
     @Override
-    FakeNode newNode() throws Exception {
-        var secure = new FakeNode();
+    RealNode newNode() throws Exception {
+        var secure = new RealNode();
         secure.set(with(ADMIN, ANNE));
         return secure;
     }
@@ -190,7 +190,7 @@ class UsersTest extends FakeNodeFixture {
     void passwordOfThePortLogsInAsDefault() throws Exception {
         var config = new RespConfig(Consistency.LINEARIZABLE,
                 new PortPassword(List.of(Bytes.utf8("secret"))), false);
-        try (var port = new FakeNode(config, FakeNode.BOUNDS);
+        try (var port = new RealNode(config, RealNode.BOUNDS);
                 var early = port.connect();
                 var late = port.connect()) {
             assertEquals("+OK", early.say("AUTH secret"));
@@ -214,12 +214,12 @@ class UsersTest extends FakeNodeFixture {
 
     @Test
     void fullPortClosesTheOldestClientThatHasNotLoggedIn() throws Exception {
-        var usual = FakeNode.BOUNDS;
+        var usual = RealNode.BOUNDS;
         var bounds = new RespBounds(2, usual.pipelineMax(), usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(),
                 usual.heldBytesMax(), usual.trackedBytesMax(), usual.silence(), usual.linger(),
                 usual.authTimeout(), usual.timeout());
-        try (var small = new FakeNode(RespConfig.DEFAULT, bounds)) {
+        try (var small = new RealNode(RespConfig.DEFAULT, bounds)) {
             small.set(with(ANNE));
             try (var first = connect(small, "anne"); var stranger = small.connect()) {
                 assertEquals(NO_AUTH, stranger.say("PING"));

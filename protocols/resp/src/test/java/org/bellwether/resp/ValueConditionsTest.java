@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests `SET … IFEQ|IFNE`, `DELEX` and `DELIFEQ` against their documentation, because the installed Redis is too old for a
 /// comparison.
 @Timeout(120)
-class ValueConditionsTest extends FakeNodeFixture {
+class ValueConditionsTest extends NodeFixture {
     private void expect(Object reply, String line) throws IOException {
         assertEquals(reply, client.say(line), line);
     }

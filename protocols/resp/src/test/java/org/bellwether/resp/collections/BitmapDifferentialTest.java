@@ -116,7 +116,7 @@ class BitmapDifferentialTest extends CollectionDifferential {
         for (var line : List.of("SETBIT k 268435455 1", "GETBIT k 268435455", "GETBIT k 4294967295",
                 "BITFIELD_RO k GET i64 268435450 GET i64 4294967295", "BITPOS k 1 -9"))
             assertSameLine(line);
-        for (var line : List.of("SETBIT new 268435456 0", "BITOP NOT new k",
+        for (var line : List.of("SETBIT new 268435456 0",
                 "BITFIELD new SET u8 0 1 SET u2 268435455 1")) {
             assertTrue(ours.say(line).toString().contains("over the limit"), line);
             assertEquals(theirs.say("EXISTS new"), ours.say("EXISTS new"));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,9 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
-import org.bellwether.resp.FakeNode;
 import org.bellwether.resp.RealNode;
 import org.bellwether.resp.RealRedis;
 import org.bellwether.resp.RespClient;
@@ -53,10 +50,9 @@ abstract class CollectionDifferential {
             "OBJECT ENCODING %s", "RENAME %s k3", "COPY %s k2 REPLACE", "EXPIRE %s %d",
             "PERSIST %s", "SET k3 text", "GET %s", "MGET %s k2", "DBSIZE");
 
-    /// Clients of Redis and of the node, for further tests of the subclass.
-    /// Whether the test compares Redis 8.8 with a real node under the newest rules. Otherwise it compares
-    /// Redis 7.0 with commands as version 4 of the rules performs them.
+    /// Whether the test compares the node with Redis 8.8. Otherwise it is Redis 7.0.
     boolean isRecent;
+    /// Clients of Redis and of the node, for further tests of the subclass.
     RespClient theirs;
     RespClient ours;
     RandomGenerator random = new SplittableRandom(SEED);
@@ -95,6 +91,9 @@ abstract class CollectionDifferential {
     List<String> adjusted(List<String> request) {
         return request;
     }
+
+    /// Runs before each request that is compared.
+    void prepare(List<String> request) throws IOException {}
 
     /// Whether two replies that are not equal differ only by chance, time, an undefined order or a documented difference.
     boolean areAlike(List<String> request, Object theirReply, Object ourReply) throws IOException {
@@ -160,13 +159,11 @@ abstract class CollectionDifferential {
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
         var redis = open(new RealRedis(dir, isRecent ? RealRedis.version8() : "redis-server"));
-        Callable<RespClient> node = isRecent || RealNode.REDELIVERS_ALL
-                ? open(new RealNode(Files.createDirectory(dir.resolve("node"))))::connect
-                : open(FakeNode.withRealClock())::connect;
+        var node = open(new RealNode());
         theirs = open(redis.connect());
-        ours = open(node.call());
+        ours = open(node.connect());
         theirEvents = open(redis.connect());
-        ourEvents = open(node.call());
+        ourEvents = open(node.connect());
         for (var listener : List.of(theirEvents, ourEvents)) {
             listener.say("CONFIG SET notify-keyspace-events EA");
             listener.say("PSUBSCRIBE *");
@@ -246,9 +243,9 @@ abstract class CollectionDifferential {
     }
 
     private @Nullable String compare(List<String> request) throws IOException {
+        prepare(request);
         var ourReply = ask(ours, request);
-        // A documented difference.
-        if ("-ERR the key is empty".equals(ourReply)) return null;
+
         var theirReply = ask(theirs, request);
         said.add(String.join(" ", request) + "  =>  " + theirReply);
         if (!theirReply.equals(ourReply) && !areAlike(request, theirReply, ourReply)

@@ -1,5 +1,7 @@
 package org.bellwether.resp.collections;
 
+import java.util.Random;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.bellwether.resp.collections.PackedPayloads.body;
 import static org.bellwether.resp.collections.PackedPayloads.hex;
 import static org.bellwether.resp.collections.PackedPayloads.listpack;
@@ -153,27 +155,29 @@ class DumpDifferentialTest extends CollectionDifferential {
                 "0502" + ("0161" + "00".repeat(8)).repeat(2), "00c303" + "8000100000" + "e0ff00",
                 "00c302" + "03" + "2000", "0b0c" + "0200000002000000" + "02000100"))
             assertEquals(BAD_FORMAT, restore(ours, payload(body)), body);
-        for (var payload : List.of("", withFooter(hex("000161"), 15), "x" + payload("000161")))
+        for (var payload : List.of("", withFooter(hex("000161"), 100), "x" + payload("000161")))
             assertEquals("-ERR DUMP payload version or checksum are wrong", restore(ours, payload));
         assertEquals("old", ours.say("GET k"));
     }
 
     @Test
     @Tag("long")
-    void payloadsThatExpandTooFarAreRefused() throws IOException {
-        for (var commands : List.of("SETRANGE k 30000000 x", "SETRANGE k 40000000 x",
-                "RPUSH k " + "x".repeat(1_100_000), "RPUSH k" + " 1".repeat(1_000_000))) {
-            fill(commands);
-            var reply = String.valueOf(restore(ours, dump(theirs)));
-            assertTrue(reply.contains("over the limit"), reply);
-            assertEquals(0L, ours.say("EXISTS k"));
-        }
+    void aPayloadThatExpandsTooFarIsRefused() throws IOException {
+        fill("SETRANGE k 40000000 x");
+        var reply = String.valueOf(restore(ours, dump(theirs)));
+        assertTrue(reply.contains("over the limit"), reply);
+        assertEquals(0L, ours.say("EXISTS k"));
     }
 
     @Test
-    void aPayloadThatIsTooLongIsRefusedWithItsOwnLimit() throws IOException {
-        var reply = String.valueOf(restore(ours, "x".repeat(2_100_000)));
-        assertTrue(reply.contains("2100000 bytes is over the limit of 2097152"), reply);
+    void aPayloadMayBeLongerThanALogEntry() throws IOException {
+        var bytes = new byte[3 << 20];
+        new Random(1).nextBytes(bytes);
+        var value = new String(bytes, ISO_8859_1);
+        reset(2);
+        theirs.call("SET", "k", value);
+        assertEquals("+OK", restore(ours, dump(theirs)));
+        assertEquals(value, ours.say("GET k"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.bellwether.resp.collections;
 
+import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -75,10 +76,10 @@ class StreamDifferentialTest extends CollectionDifferential {
     @Override
     @Nullable
     List<String> adjusted(List<String> request) {
-        // An empty key would refuse the whole transaction in which these commands are sent.
-        if (request.getFirst().startsWith("xread") && request.lastIndexOf("") > 3) return null;
         // The clock decides which of the entries with nearly the same idle time are the first.
         if (request.contains("CLAIM") && request.contains("COUNT")) return null;
+
+        if (!isRecent) limitEntriesRead(request);
         recordsOldMessage |= request.getFirst().equals("xidmprecord");
         setsDeletedId |= request.contains("MAXDELETEDID");
         // A node takes the highest deleted ID for that of an entry, and `MINID ~` stops before it.
@@ -92,6 +93,33 @@ class StreamDifferentialTest extends CollectionDifferential {
             request.replaceAll(word -> word.equals("*") ? FUTURE : word);
         }
         return request;
+    }
+
+    /// Since Redis 7.2, a claim or a read that finds nothing creates its consumer too.
+    /// [RecentRedisTest] compares that.
+    @Override
+    void prepare(List<String> request) throws IOException {
+        if (isRecent || request.size() < 4) return;
+        var name = request.getFirst().toLowerCase(Locale.ROOT);
+        if (name.matches("x(auto)?claim"))
+            assertSame("XGROUP", "CREATECONSUMER", request.get(1), request.get(2), request.get(3));
+        int group = request.lastIndexOf("GROUP");
+        int streams = request.indexOf("STREAMS");
+        if (!name.equals("xreadgroup") || group < 0 || group + 2 >= streams) return;
+        for (var key : request.subList(streams + 1, (streams + 1 + request.size()) / 2))
+            assertSame("XGROUP", "CREATECONSUMER", key, request.get(group + 1),
+                    request.get(group + 2));
+    }
+
+    /// Redis 8.8 lowers `ENTRIESREAD` to the number of entries that were added; 7.0 does not.
+    private void limitEntriesRead(List<String> request) {
+        for (int i = 3; i < request.size(); i++) {
+            if (!request.get(i - 1).equals("ENTRIESREAD") || !request.get(i).matches("[0-9]"))
+                continue;
+            var added = Pattern.compile("entries-added, (\\d+)").matcher(info(request.get(2)));
+            int most = added.find() ? Integer.parseInt(added.group(1)) : 0;
+            request.set(i, Integer.toString(Math.min(most, Integer.parseInt(request.get(i)))));
+        }
     }
 
     private boolean isAheadOfClock(String key) {

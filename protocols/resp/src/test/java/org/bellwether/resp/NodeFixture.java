@@ -3,13 +3,13 @@ package org.bellwether.resp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/// Gives each test a simulated node and one connected client.
-abstract class FakeNodeFixture {
-    FakeNode node;
+/// Gives each test a node and one connected client.
+abstract class NodeFixture {
+    RealNode node;
     RespClient client;
 
-    FakeNode newNode() throws Exception {
-        return new FakeNode();
+    RealNode newNode() throws Exception {
+        return new RealNode();
     }
 
     @BeforeEach
