@@ -274,6 +274,14 @@ class ScriptsTest extends NodeFixture {
     }
 
     @Test
+    void timeToLiveIsTheOneThatTheScriptHasSet() throws Exception {
+        assertEquals(60_000L, client.eval("""
+                redis.call('set', 'k', 1, 'px', 60000)
+                for i = 1, 200000 do end
+                return redis.call('pttl', 'k')"""));
+    }
+
+    @Test
     void randomNumbersDiffer() throws Exception {
         var random = "return {math.random(2^30), math.random(2^30)}";
         var seeded = client.eval("math.randomseed(7) " + random);
