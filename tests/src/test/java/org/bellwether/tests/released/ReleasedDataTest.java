@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.ZipInputStream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.NodeClient;
@@ -43,7 +42,6 @@ import redis.clients.jedis.Jedis;
 /// their keys. `src/test/released/store-data` stores those of a release.
 @Timeout(180)
 class ReleasedDataTest {
-    private static final Path DATA = Path.of("src/test/resources/released/data");
     private static final long YEAR_2100_MILLIS = 4_102_444_800_000L;
     /// The tables have the first half of the writes, and only the log has the second.
     private static final List<String> HALVES = List.of("first", "second");
@@ -65,7 +63,7 @@ class ReleasedDataTest {
             "V0_4_0, MEMORY", "V0_5_0, ROCKSDB", "V0_5_0, MEMORY", "V0_6_0, ROCKSDB",
             "V0_6_0, MEMORY"})
     void dataDirectoryIsUpgraded(OldRelease release, StorageKind storage) throws Exception {
-        unzip(DATA.resolve(release.commit, storage.name().toLowerCase(Locale.ROOT) + ".zip"));
+        StoredData.unzip(release, storage.name().toLowerCase(Locale.ROOT), dir);
         hasKeptPop = release.isAtLeast(OldRelease.V0_3_0);
         startAndCheck(release, storage);
         // The second start reads what this version has written.
@@ -75,7 +73,7 @@ class ReleasedDataTest {
     @ParameterizedTest
     @EnumSource
     void backupIsRestored(OldRelease release) throws Exception {
-        unzip(DATA.resolve(release.commit, "backup.zip"));
+        StoredData.unzip(release, "backup", dir);
         restore(dir.resolve("backup").toString());
         startAndCheck(release, StorageKind.ROCKSDB);
     }
@@ -83,17 +81,25 @@ class ReleasedDataTest {
     @ParameterizedTest
     @EnumSource(from = "V0_2_0")
     void encryptedArchiveIsRestoredWithItsLog(OldRelease release) throws Exception {
-        unzip(DATA.resolve(release.commit, "archive.zip"));
-        var key = Files.setPosixFilePermissions(dir.resolve("archive.key"),
-                PosixFilePermissions.fromString("rw-------"));
-        restore("--from", dir.resolve("archive").toString(), "--key-file", key.toString());
+        StoredData.unzip(release, "archive", dir);
+        restoreArchive();
+        startAndCheck(release, StorageKind.ROCKSDB);
+    }
+
+    /// `store-case archive` has upgraded the cluster between the halves, from 0.2.0 to 0.5.0 and
+    /// from 0.3.0 to 0.6.0. The only full backup is older than both halves.
+    @ParameterizedTest
+    @EnumSource(names = {"V0_2_0", "V0_3_0"})
+    void archiveIsRestoredAcrossAVersionMarker(OldRelease release) throws Exception {
+        StoredData.unzip(release, "upgraded-archive", dir);
+        restoreArchive();
         startAndCheck(release, StorageKind.ROCKSDB);
     }
 
     @Test
     @Tag("integration")
     void newSettingsOfAClusterFileWaitForTheUpgrade_andTheOthersDoNot() throws Exception {
-        unzip(DATA.resolve(OldRelease.V0_3_0.commit, "memory.zip"));
+        StoredData.unzip(OldRelease.V0_3_0, "memory", dir);
         var file = Files.writeString(dir.resolve("cluster.conf"),
                 "[settings]\nredeliver-prefixes = jobs:");
         try (var node = BellProcess.start("serve", "--dir", dir.resolve("n1").toString(),
@@ -117,6 +123,12 @@ class ReleasedDataTest {
         try (var redis = new Jedis(resp.host(), resp.port(), Await.TIMEOUT_MILLIS)) {
             return String.valueOf(redis.configGet(name).get(name));
         }
+    }
+
+    private void restoreArchive() throws IOException {
+        var key = Files.setPosixFilePermissions(dir.resolve("archive.key"),
+                PosixFilePermissions.fromString("rw-------"));
+        restore("--from", dir.resolve("archive").toString(), "--key-file", key.toString());
     }
 
     private void restore(String... source) {
@@ -209,15 +221,5 @@ class ReleasedDataTest {
         var answer = client.ask(Call.get(target).withHeader("Accept", "application/json"));
         assertEquals(200, answer.status(), answer::text);
         return NodeJson.object(answer);
-    }
-
-    private void unzip(Path archive) throws IOException {
-        try (var zip = new ZipInputStream(Files.newInputStream(archive))) {
-            for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                var file = dir.resolve(entry.getName());
-                Files.createDirectories(entry.isDirectory() ? file : file.getParent());
-                if (!entry.isDirectory()) Files.copy(zip, file);
-            }
-        }
     }
 }
