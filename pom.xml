@@ -82,7 +82,7 @@
     <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <hash4j.version>0.31.0</hash4j.version>
-    <avaje.jsonb.version>3.11</avaje.jsonb.version>
+    <gson.version>2.15.0</gson.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <rocksdb.platform>linux64</rocksdb.platform>
     <jmh.version>1.37</jmh.version>
@@ -157,11 +157,17 @@
         <artifactId>hash4j</artifactId>
         <version>${hash4j.version}</version>
       </dependency>
-      <!-- JSON for records, generated at build time: no reflection, 250 KB. -->
+      <!-- JSON. Protobuf uses it too, and would bring an old version. -->
       <dependency>
-        <groupId>io.avaje</groupId>
-        <artifactId>avaje-jsonb</artifactId>
-        <version>${avaje.jsonb.version}</version>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- Metrics for Prometheus. -->
       <dependency>

@@ -52,10 +52,6 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.avaje</groupId>
-      <artifactId>avaje-jsonb</artifactId>
-    </dependency>
   </dependencies>
   <profiles>
     <!-- Fixtures of other modules, which exist only where tests are compiled. -->

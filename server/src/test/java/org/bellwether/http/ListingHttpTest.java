@@ -1,13 +1,12 @@
 package org.bellwether.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.avaje.jsonb.JsonType;
-import io.avaje.jsonb.Jsonb;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.frontend.json.JsonValues;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.rocksdb.RocksConfig;
@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// `GET /v1/kv` without a key lists keys in pages, as of one moment.
 class ListingHttpTest {
-    private static final JsonType<Object> JSON = Jsonb.builder().build().type(Object.class);
     private static final TestServer.Setup ONE_NODE = new TestServer.Setup(64L << 20);
 
     @TempDir
@@ -53,7 +52,7 @@ class ListingHttpTest {
     record Page(long revision, List<Map<?, ?>> items, String next) {
         static Page of(HttpResponse<String> response) {
             assertEquals(200, response.statusCode(), response.body());
-            var fields = assertInstanceOf(Map.class, JSON.fromJson(response.body()));
+            var fields = JsonValues.parseObject(response.body().getBytes(UTF_8));
             var items = new ArrayList<Map<?, ?>>();
             for (var item : assertInstanceOf(List.class, fields.get("items")))
                 items.add(assertInstanceOf(Map.class, item));

@@ -1,11 +1,11 @@
 package org.bellwether.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.avaje.jsonb.Jsonb;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.bellwether.frontend.json.JsonValues;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.LocalServers;
 import org.bellwether.server.Server;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MembershipApiTest {
-    private static final Jsonb JSON = Jsonb.builder().build();
 
     private final TestHttp client = new TestHttp();
     private final AtomicInteger unique = new AtomicInteger();
@@ -412,7 +412,7 @@ class MembershipApiTest {
 
     private static Map<?, ?> object(HttpResponse<String> response) {
         assertEquals(200, response.statusCode(), response::body);
-        return (Map<?, ?>) JSON.type(Object.class).fromJson(response.body());
+        return JsonValues.parseObject(response.body().getBytes(UTF_8));
     }
 
     private static List<Map<?, ?>> list(Map<?, ?> fields, String name) {

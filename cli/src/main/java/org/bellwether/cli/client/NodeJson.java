@@ -1,6 +1,5 @@
 package org.bellwether.cli.client;
 
-import io.avaje.jsonb.Jsonb;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +11,6 @@ import org.bellwether.frontend.json.JsonValues;
 
 /// Reads the JSON answers of nodes, and tolerates missing fields. Writes JSON for `--json`.
 public final class NodeJson {
-    private static final Jsonb JSON = Jsonb.builder().serializeNulls(true).build();
-
     private NodeJson() {}
 
     /// Returns the fields of the answer to a successful request.
@@ -36,17 +33,17 @@ public final class NodeJson {
 
     /// Writes an object of texts, numbers, lists and maps on one line.
     public static String write(Map<?, ?> fields) {
-        return JSON.type(Object.class).toJson(fields);
+        return JsonValues.write(fields);
     }
 
     /// Like [#write], with a line for each field.
     public static String writeIndented(Map<?, ?> fields) {
-        return JSON.type(Object.class).toJsonPretty(fields);
+        return JsonValues.write(fields, "  ");
     }
 
     /// Returns the text in quotes, as JSON and most programming languages write it.
     public static String quote(String text) {
-        return JSON.type(String.class).toJson(text);
+        return JsonValues.write(text);
     }
 
     /// Returns a text field, or an empty text if it is absent or null.

@@ -1,14 +1,15 @@
 package org.bellwether.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.avaje.jsonb.Jsonb;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.frontend.json.JsonValues;
 import org.bellwether.frontend.security.JoinToken;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +21,7 @@ class SecurityApiTest {
 
     private static Map<?, ?> json(HttpResponse<String> response) {
         assertEquals(200, response.statusCode(), response::body);
-        return (Map<?, ?>) Jsonb.instance().type(Object.class).fromJson(response.body());
+        return JsonValues.parseObject(response.body().getBytes(UTF_8));
     }
 
     private static HttpResponse<String> ask(TestServer server, String method, String path,

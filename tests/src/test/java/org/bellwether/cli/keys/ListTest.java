@@ -36,7 +36,6 @@ class ListTest {
                 .replaceAll("(?s).*\"value\":\"|\",\"revision.*", ""));
     }
 
-    /// The JSON library accepts only shorter strings.
     @Test
     void largeValuesAndControlCharactersArePrinted() {
         var value = "v".repeat(1 << 20);

@@ -52,7 +52,6 @@ class ArchitectureTest {
     private static final String SLF4J = "org.slf4j..";
     private static final String HASH4J = "com.dynatrace.hash4j..";
     private static final String NETTY = "io.netty..";
-    private static final String JSON = "io.avaje..";
     /// Passwords, certificates and TLS of the JDK.
     private static final String JAVAX = "javax..";
     private static final String MANAGEMENT = "com.sun.management..";
@@ -81,8 +80,8 @@ class ArchitectureTest {
                     .uses("disk", "raft", "log", "storage", "machine", "redis", "node", "importing")
                     .libraries(JAVAX, SLF4J, "software.amazon.awssdk.."),
             layer("frontend").uses("disk", "redis").libraries(JAVAX, MANAGEMENT, "jdk.net", SLF4J,
-                    NETTY, JSON, "org.bouncycastle.."),
-            layer("http").uses("redis", "importing", "archive", "frontend").libraries(NETTY, JSON),
+                    NETTY, "com.google.gson..", "org.bouncycastle.."),
+            layer("http").uses("redis", "importing", "archive", "frontend").libraries(NETTY),
             layer("resp").uses("lua", "redis", "importing", "archive", "frontend").libraries(SLF4J,
                     NETTY),
             layer("etcd").uses("importing", "frontend").libraries(JAVAX, SLF4J, NETTY,
@@ -98,7 +97,7 @@ class ArchitectureTest {
             layer("cli")
                     .uses("disk", "raft", "storage", "redis", "node", "importing", "archive",
                             "frontend", "http", "resp", "etcd", "server", "simulation")
-                    .libraries(JAVAX, "com.sun.net.httpserver", SLF4J, JSON, "picocli..",
+                    .libraries(JAVAX, "com.sun.net.httpserver", SLF4J, "picocli..",
                             "ch.qos.logback.."));
     private static final List<String> SELF_CONTAINED = List.of("api", "lua", "disk");
 

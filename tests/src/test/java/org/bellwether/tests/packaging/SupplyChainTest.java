@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.avaje.jsonb.Jsonb;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -26,6 +25,7 @@ import java.util.zip.ZipFile;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathFactory;
+import org.bellwether.frontend.json.JsonValues;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -158,8 +158,7 @@ class SupplyChainTest {
 
     /// Returns the components of the SBOM that are not our own modules.
     private List<Library> libraries() throws IOException {
-        var sbom = (Map<?, ?>) Jsonb.builder().build().type(Object.class)
-                .fromJson(Files.readString(built.resolve("cli/target/sbom.json")));
+        var sbom = JsonValues.parseObject(Files.readAllBytes(built.resolve("cli/target/sbom.json")));
         var libraries = new ArrayList<Library>();
         for (var component : (List<?>) requireNonNull(sbom.get("components"))) {
             var url = PACKAGE_URL.matcher(String.valueOf(((Map<?, ?>) component).get("purl")));

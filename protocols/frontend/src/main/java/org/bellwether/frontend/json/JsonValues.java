@@ -1,122 +1,135 @@
 package org.bellwether.frontend.json;
 
-import io.avaje.json.JsonException;
-import io.avaje.json.JsonReader;
-import io.avaje.json.stream.JsonStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.ToNumberPolicy;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.JsonWriter;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HexFormat;
+import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// Reads JSON whose strings may have any length.
+/// Converts between JSON and maps, lists, strings, numbers, booleans and null.
 ///
-/// The JSON library decodes strings of at most 32,767 characters, and has no option for more. Values, users and scripts
-/// are longer. So the library only finds each string, and this class decodes it.
+/// It uses Gson's streams, because the class `Gson` accepts a repeated field, and writes unknown
+/// types by reflection.
 public final class JsonValues {
-    private static final JsonStream STREAM = JsonStream.builder().build();
     private static final int DEPTH_MAX = 32;
 
-    private final Consumer<String> onDuplicate;
-
-    private JsonValues(Consumer<String> onDuplicate) {
-        this.onDuplicate = onDuplicate;
-    }
-
-    /// Returns the fields in their order. Each is a string, a number, a boolean, a list, a map, or null.
-    ///
-    /// @throws IllegalArgumentException if the text is not a JSON object
-    public static Map<String, @Nullable Object> parseObject(byte[] text) {
-        return parseObject(text, _ -> {});
-    }
-
-    /// @param onDuplicate gets each name that an object repeats; unless it throws, the last one wins
-    public static Map<String, @Nullable Object> parseObject(byte[] text,
-            Consumer<String> onDuplicate) {
-        try (var in = STREAM.reader(text)) {
-            return new JsonValues(onDuplicate).readObject(in, 1);
-        } catch (JsonException | IllegalStateException | IndexOutOfBoundsException garbled) {
-            throw new IllegalArgumentException(garbled.getMessage(), garbled);
+    /// A part of the text would be ignored. The message follows the text's name in a sentence, and
+    /// has no value of a field.
+    public static final class AmbiguousJsonException extends IllegalArgumentException {
+        private AmbiguousJsonException(String message) {
+            super(message);
         }
     }
 
-    private Map<String, @Nullable Object> readObject(JsonReader in, int depth) {
+    private JsonValues() {}
+
+    /// Returns the fields in their order. A number is a `Long` if it can be, and else a `Double`.
+    ///
+    /// @throws IllegalArgumentException if the text is not one JSON object in UTF-8
+    public static Map<String, @Nullable Object> parseObject(byte[] text) {
+        var in = new JsonReader(
+                new InputStreamReader(new ByteArrayInputStream(text), UTF_8.newDecoder()));
+        in.setNestingLimit(DEPTH_MAX);
+        try {
+            var fields = readObject(in);
+            if (!isAtEnd(in)) throw new AmbiguousJsonException("has text behind its JSON object");
+            return fields;
+        } catch (IOException | IllegalStateException malformed) {
+            // Gson's message is advice for programmers.
+            throw new IllegalArgumentException("malformed JSON", malformed);
+        }
+    }
+
+    private static boolean isAtEnd(JsonReader in) {
+        try {
+            return in.peek() == JsonToken.END_DOCUMENT;
+        } catch (IOException moreText) {
+            return false;
+        }
+    }
+
+    private static Map<String, @Nullable Object> readObject(JsonReader in) throws IOException {
         var fields = new LinkedHashMap<String, @Nullable Object>();
-        in.beginObject();
-        while (in.hasNextField()) {
-            var name = in.nextField();
-            if (fields.containsKey(name)) onDuplicate.accept(name);
-            fields.put(name, read(in, depth));
+        for (in.beginObject(); in.hasNext();) {
+            var name = in.nextName();
+            if (fields.containsKey(name))
+                throw new AmbiguousJsonException("has the field '" + Bytes.utf8(name) + "' twice");
+            fields.put(name, read(in));
         }
         in.endObject();
         return fields;
     }
 
-    private List<@Nullable Object> readArray(JsonReader in, int depth) {
-        var elements = new ArrayList<@Nullable Object>();
-        in.beginArray();
-        while (in.hasNextElement())
-            elements.add(read(in, depth));
-        in.endArray();
-        return elements;
-    }
-
-    private @Nullable Object read(JsonReader in, int depth) {
-        if (depth > DEPTH_MAX)
-            throw new IllegalArgumentException("JSON with more than " + DEPTH_MAX + " levels");
-        if (in.isNullValue()) return null;
-        return switch (in.currentToken()) {
-            case BEGIN_OBJECT -> readObject(in, depth + 1);
-            case BEGIN_ARRAY -> readArray(in, depth + 1);
-            case STRING -> readString(in);
-            case NUMBER -> readNumber(in);
-            case BOOLEAN -> in.readBoolean();
-            case NULL -> null;
+    private static @Nullable Object read(JsonReader in) throws IOException {
+        return switch (in.peek()) {
+            case BEGIN_OBJECT -> readObject(in);
+            case BEGIN_ARRAY -> {
+                var elements = new ArrayList<@Nullable Object>();
+                for (in.beginArray(); in.hasNext();)
+                    elements.add(read(in));
+                in.endArray();
+                yield elements;
+            }
+            case STRING -> in.nextString();
+            case NUMBER -> ToNumberPolicy.LONG_OR_DOUBLE.readNumber(in);
+            case BOOLEAN -> in.nextBoolean();
+            default -> {
+                in.nextNull();
+                yield null;
+            }
         };
     }
 
-    private static Number readNumber(JsonReader in) {
-        var number = in.readDecimal();
-        if (number.scale() == 0 && number.unscaledValue().bitLength() < Long.SIZE)
-            return number.longValue();
-        return number.doubleValue();
+    /// Returns JSON on one line. A value of any other type is written as its text.
+    public static String write(Object value) {
+        return write(value, "");
     }
 
-    /// Replaces [JsonReader#readString].
-    ///
-    /// @throws IllegalArgumentException if the next value is not a valid string
-    public static String readString(JsonReader in) {
-        // The library includes the white space behind a value.
-        var json = in.readRaw().strip();
-        int end = json.length() - 1;
-        if (end < 1 || json.charAt(0) != '"' || json.charAt(end) != '"')
-            throw new IllegalArgumentException("a JSON string is expected");
-        var text = new StringBuilder(end);
-        for (int i = 1; i < end; i++) {
-            char c = json.charAt(i);
-            if (c != '\\') {
-                text.append(c);
-            } else if (json.charAt(++i) == 'u' && i + 4 < end) {
-                text.append((char) HexFormat.fromHexDigits(json, i + 1, i + 5));
-                i += 4;
-            } else {
-                text.append(unescape(json.charAt(i)));
-            }
+    /// @param indent for each level; empty for one line
+    public static String write(Object value, String indent) {
+        var text = new StringWriter();
+        var out = new JsonWriter(text);
+        out.setIndent(indent);
+        try {
+            writeTo(out, value);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
         }
         return text.toString();
     }
 
-    private static char unescape(char letter) {
-        return switch (letter) {
-            case 'b' -> '\b';
-            case 'f' -> '\f';
-            case 'n' -> '\n';
-            case 'r' -> '\r';
-            case 't' -> '\t';
-            case '"', '\\', '/' -> letter;
-            default -> throw new IllegalArgumentException("a JSON string has an invalid escape");
-        };
+    private static void writeTo(JsonWriter out, @Nullable Object value) throws IOException {
+        switch (value) {
+            case null -> out.nullValue();
+            case String text -> out.value(text);
+            // JSON has no number for NaN and the infinities.
+            case Number number when Double.isFinite(number.doubleValue()) -> out.value(number);
+            case Boolean flag -> out.value(flag);
+            case Map<?, ?> fields -> {
+                out.beginObject();
+                for (var field : fields.entrySet())
+                    writeTo(out.name(String.valueOf(field.getKey())), field.getValue());
+                out.endObject();
+            }
+            case Collection<?> elements -> {
+                out.beginArray();
+                for (var each : elements)
+                    writeTo(out, each);
+                out.endArray();
+            }
+            default -> out.value(value.toString());
+        }
     }
 }

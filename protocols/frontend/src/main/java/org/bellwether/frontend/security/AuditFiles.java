@@ -1,8 +1,7 @@
 package org.bellwether.frontend.security;
 
-import io.avaje.json.JsonWriter;
-import io.avaje.json.stream.JsonStream;
-import java.io.ByteArrayOutputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,9 +13,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.bellwether.disk.Folders;
+import org.bellwether.frontend.json.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the audit log in a folder: one JSON object per line. Lines are only appended. Each kind of record has a file of its
@@ -28,7 +30,6 @@ public final class AuditFiles {
     public static final String FOLDER = "audit";
     static final long FILE_BYTES_MAX = 8 << 20;
     private static final int TAIL_BYTES = 256 * 1024;
-    private static final JsonStream JSON = JsonStream.builder().build();
 
     private final Path folder;
     private final long fileBytesMax;
@@ -82,31 +83,20 @@ public final class AuditFiles {
     }
 
     private static byte[] line(Instant time, AuditRecord record, long count) {
-        var bytes = new ByteArrayOutputStream(256);
-        try (var json = JSON.writer(bytes)) {
-            json.serializeNulls(false);
-            json.beginObject();
-            field(json, "time", time.truncatedTo(ChronoUnit.MILLIS).toString());
-            field(json, "user", record.user());
-            field(json, "from", record.from() == null ? null : record.from().getHostAddress());
-            field(json, "action", record.action());
-            field(json, "detail", record.detail());
-            field(json, "result", record.result());
-            if (count > 1) {
-                json.name("count");
-                json.value(count);
-            }
-            json.endObject();
-        }
-        bytes.write('\n');
-        return bytes.toByteArray();
+        var json = new LinkedHashMap<String, Object>();
+        field(json, "time", time.truncatedTo(ChronoUnit.MILLIS).toString());
+        field(json, "user", record.user());
+        field(json, "from", record.from() == null ? null : record.from().getHostAddress());
+        field(json, "action", record.action());
+        field(json, "detail", record.detail());
+        field(json, "result", record.result());
+        if (count > 1) json.put("count", count);
+        return (JsonValues.write(json) + "\n").getBytes(UTF_8);
     }
 
-    private static void field(JsonWriter json, String name, @Nullable String value) {
-        if (value == null || value.isEmpty()) return;
-        json.name(name);
+    private static void field(Map<String, Object> json, String name, @Nullable String value) {
         // Control characters could be commands for the terminal of the reader.
-        json.value(value.replaceAll("\\p{Cc}", "?"));
+        if (value != null && !value.isEmpty()) json.put(name, value.replaceAll("\\p{Cc}", "?"));
     }
 
     /// Returns the latest whole lines, at most 256 KiB.

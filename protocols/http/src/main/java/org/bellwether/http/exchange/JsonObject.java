@@ -1,17 +1,16 @@
 package org.bellwether.http.exchange;
 
+import org.bellwether.raft.Entry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.avaje.json.JsonWriter;
-import io.avaje.json.stream.JsonStream;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.AbstractMap;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Item;
@@ -19,12 +18,11 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
+import org.bellwether.frontend.json.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON object. The fields keep the order in which they were added.
-public final class JsonObject {
-    private static final JsonStream STREAM = JsonStream.builder().build();
-
+public final class JsonObject extends AbstractMap<String, @Nullable Object> {
     private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
     /// Returns the fields that a node has in every response that lists nodes.
@@ -105,33 +103,11 @@ public final class JsonObject {
     }
 
     public byte[] bytes() {
-        var bytes = new ByteArrayOutputStream(256);
-        try (var writer = STREAM.writer(bytes)) {
-            writer.serializeNulls(true);
-            write(this, writer);
-        }
-        return bytes.toByteArray();
+        return JsonValues.write(this).getBytes(UTF_8);
     }
 
-    private static void write(@Nullable Object value, JsonWriter json) {
-        switch (value) {
-            case null -> json.nullValue();
-            case JsonObject object -> {
-                json.beginObject();
-                object.fields.forEach((name, field) -> {
-                    json.name(name);
-                    write(field, json);
-                });
-                json.endObject();
-            }
-            case List<?> list -> {
-                json.beginArray();
-                for (var each : list)
-                    write(each, json);
-                json.endArray();
-            }
-            case Number _, Boolean _ -> json.jsonValue(value);
-            default -> json.value(value.toString());
-        }
+    @Override
+    public Set<Entry<String, @Nullable Object>> entrySet() {
+        return fields.entrySet();
     }
 }

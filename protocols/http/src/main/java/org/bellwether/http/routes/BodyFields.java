@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.frontend.json.JsonValues;
+import org.bellwether.frontend.json.JsonValues.AmbiguousJsonException;
 import org.bellwether.http.exchange.BadRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +24,10 @@ final class BodyFields {
 
     static BodyFields parse(byte[] text, String place) {
         try {
-            var fields = JsonValues.parseObject(text, name -> {
-                throw BadRequest.of(place + " has the field '" + Bytes.utf8(name) + "' twice");
-            });
-            if (hasTrailingText(text))
-                throw BadRequest.of(place + " has text behind its JSON object");
-            return new BodyFields(fields, place);
+            return new BodyFields(JsonValues.parseObject(text), place);
+        } catch (AmbiguousJsonException ambiguous) {
+            throw BadRequest.of(place + " " + ambiguous.getMessage());
         } catch (IllegalArgumentException malformed) {
-            // Its message could contain a secret.
             throw BadRequest.of(place + " is not a JSON object");
         }
     }
@@ -46,22 +43,6 @@ final class BodyFields {
             texts.put(String.valueOf(name), text);
         });
         return texts;
-    }
-
-    /// The parser stops at the end of the object, so a second operation would be lost silently.
-    private static boolean hasTrailingText(byte[] object) {
-        int depth = 0;
-        boolean isInString = false;
-        boolean hasEnded = false;
-        for (int i = 0; i < object.length; i++) {
-            byte next = object[i];
-            if (hasEnded && !Character.isWhitespace(next)) return true;
-            if (isInString && next == '\\') i++;
-            isInString ^= next == '"';
-            if (!isInString && next == '{') depth++;
-            if (!isInString && next == '}') hasEnded = --depth == 0;
-        }
-        return false;
     }
 
     BadRequest error(String what) {

@@ -1,13 +1,13 @@
 package org.bellwether.http.routes;
 
-import io.avaje.json.JsonException;
-import io.avaje.json.JsonReader;
-import io.avaje.json.stream.JsonStream;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.bellwether.api.Bytes;
+import org.bellwether.frontend.json.JsonValues;
+import org.bellwether.frontend.json.JsonValues.AmbiguousJsonException;
 import org.bellwether.frontend.security.AclText;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.Permission;
@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A user as clients send and get it in JSON. What a client leaves out stays as it is.
 final class UserChange {
-    private static final JsonStream STREAM = JsonStream.builder().build();
     private static final int BODY_BYTES_MAX = 64 * 1024;
     private static final String BASE64 = "_b64";
 
@@ -38,28 +37,24 @@ final class UserChange {
             throw BadRequest.of("a user takes at most " + BODY_BYTES_MAX + " bytes");
         var change = new UserChange();
         if (body.isEmpty()) return change;
-        try (var json = STREAM.reader(body.array())) {
-            json.beginObject();
-            while (json.hasNextField())
-                change.read(json.nextField(), json);
-            json.endObject();
-            // Refuses repeated fields, and text behind the object.
-            var _ = BodyFields.parse(body.array(), "the body");
+        try {
+            JsonValues.parseObject(body.array()).forEach(change::read);
             return change;
-        } catch (JsonException | IllegalStateException | IllegalArgumentException malformed) {
-            // Its message could contain the password.
+        } catch (AmbiguousJsonException ambiguous) {
+            throw BadRequest.of("the body " + ambiguous.getMessage());
+        } catch (IllegalArgumentException malformed) {
             throw BadRequest.of("the body is an object like {\"password\":\"…\",\"enabled\":true,"
                     + "\"rights\":{\"read\":[\"app:\"],\"write\":[\"app:\"],\"admin\":false}}");
         }
     }
 
-    private void read(String field, JsonReader json) {
+    private void read(String field, @Nullable Object value) {
         switch (field) {
-            case "enabled" -> enabled = json.readBoolean();
-            case "password" -> password = fit(json.readString());
-            case "new_password" -> wantsNewPassword = json.readBoolean();
-            case "keep_passwords" -> keepsPasswords = json.readBoolean();
-            case "rights" -> rules = readRules(json);
+            case "enabled" -> enabled = as(Boolean.class, value);
+            case "password" -> password = fit(as(String.class, value));
+            case "new_password" -> wantsNewPassword = as(Boolean.class, value);
+            case "keep_passwords" -> keepsPasswords = as(Boolean.class, value);
+            case "rights" -> rules = readRules(as(Map.class, value));
             default -> throw BadRequest.of("a user has no field '" + Bytes.utf8(field)
                     + "', but password, new_password, keep_passwords, enabled and rights");
         }
@@ -74,29 +69,30 @@ final class UserChange {
         }
     }
 
-    private static List<Rule> readRules(JsonReader json) {
+    private static List<Rule> readRules(Map<?, ?> rights) {
         var rules = new ArrayList<Rule>();
-        json.beginObject();
-        while (json.hasNextField()) {
-            var field = json.nextField();
+        rights.forEach((name, value) -> {
+            var field = String.valueOf(name);
             boolean isBase64 = field.endsWith(BASE64);
             var permission = permission(
                     isBase64 ? field.substring(0, field.length() - BASE64.length()) : field);
             if (permission.hasPrefix()) {
-                json.beginArray();
-                while (json.hasNextElement()) {
-                    var prefix = json.readString();
+                for (var each : as(List.class, value)) {
+                    var prefix = as(String.class, each);
                     rules.add(new Rule(permission, isBase64
                             ? Bytes.wrap(Base64.getDecoder().decode(prefix))
                             : Bytes.utf8(prefix)));
                 }
-                json.endArray();
-            } else if (json.readBoolean()) {
+            } else if (as(Boolean.class, value)) {
                 rules.add(new Rule(permission, Bytes.EMPTY));
             }
-        }
-        json.endObject();
+        });
         return rules;
+    }
+
+    private static <T> T as(Class<T> type, @Nullable Object value) {
+        if (value != null && type.isInstance(value)) return type.cast(value);
+        throw new IllegalArgumentException("expected a " + type.getSimpleName());
     }
 
     private static Permission permission(String name) {

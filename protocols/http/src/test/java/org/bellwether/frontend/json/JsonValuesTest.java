@@ -1,9 +1,11 @@
 package org.bellwether.frontend.json;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -41,10 +43,29 @@ class JsonValuesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "[]", "7", "<html>", "{", "{\"a\":", "{\"a\":\"b", "{\"a\":\"b\\",
             "{\"a\":\"\\x\"}", "{\"a\":\"\\u12\"}", "{\"a\":\"\\uzzzz\"}", "{\"a\":[1,",
-            "{\"a\":x}"})
+            "{\"a\":x}", "{a:1}", "{'a':1}", "{\"a\":1,}", "{\"a\":1e999}"})
     void refusesWhatIsNoJsonObject(String text) {
         assertThrows(IllegalArgumentException.class,
                 () -> JsonValues.parseObject(text.getBytes(UTF_8)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}{}", "{} x", "{\"a\":{\"b\":null,\"b\":1}}"})
+    void refusesTextThatItWouldIgnore(String text) {
+        assertThrows(JsonValues.AmbiguousJsonException.class,
+                () -> JsonValues.parseObject(text.getBytes(UTF_8)));
+    }
+
+    @Test
+    void refusesBytesThatAreNotUtf8() {
+        assertThrows(IllegalArgumentException.class,
+                () -> JsonValues.parseObject("{\"a\":\"Köln\"}".getBytes(ISO_8859_1)));
+    }
+
+    @Test
+    void writesOtherTypesAsText() {
+        assertEquals("[null,1.5,\"NaN\",true,\"PT1S\",\"<=>\"]", JsonValues
+                .write(Arrays.asList(null, 1.5, Double.NaN, true, Duration.ofSeconds(1), "<=>")));
     }
 
     @Test
