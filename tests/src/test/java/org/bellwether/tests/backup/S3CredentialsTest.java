@@ -71,15 +71,15 @@ class S3CredentialsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"UNRELATED=1 | no credentials for S3: set AWS_ACCESS",
-            "AWS_ACCESS_KEY_ID=test | only one of",
-            WEB_IDENTITY + "token | TOKEN_FILE) failed: HTTP 403 AccessDenied",
-            WEB_IDENTITY + "absent | absent (NoSuchFileException)",
-            WEB_IDENTITY
-                    + "token AWS_PROFILE=keys | from the AWS profile, because the web identity",
-            "AWS_CONTAINER_CREDENTIALS_FULL_URI=<url> | CREDENTIALS_*) failed: HTTP 403",
-            "AWS_PROFILE=sso | export-credentials", "AWS_PROFILE=process | profile failed",
-            "AWS_PROFILE=typo | AWS_PROFILE has no credentials"})
-    void errorNamesTheProvider_andNoSecret(String variables, String expected) {
+            "AWS_ACCESS_KEY_ID=test | for S3 (the environment has AWS_ACCESS_KEY_ID)",
+            WEB_IDENTITY + "token | for S3 (the environment has AWS_WEB_IDENTITY_TOKEN_FILE",
+            WEB_IDENTITY + "absent | for S3 (the environment has AWS_WEB_IDENTITY_TOKEN_FILE",
+            WEB_IDENTITY + "token AWS_PROFILE=keys | HTTP 403 AccessDenied (the environment has",
+            "AWS_CONTAINER_CREDENTIALS_FULL_URI=<url> | has AWS_CONTAINER_CREDENTIALS_FULL_URI",
+            "AWS_PROFILE=sso | export-credentials",
+            "AWS_PROFILE=process | for S3 (the environment has AWS_PROFILE)",
+            "AWS_PROFILE=typo | for S3 (the environment has AWS_PROFILE)"})
+    void errorNamesTheVariables_andNoSecret(String variables, String expected) {
         var url = "http://127.0.0.1:" + port;
         var env = "env -i AWS_EC2_METADATA_DISABLED=true AWS_REGION=us-east-1"
                 + " AWS_ENDPOINT_URL=<url> AWS_CONFIG_FILE=<dir>/config"

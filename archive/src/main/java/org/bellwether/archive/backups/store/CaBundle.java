@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
@@ -29,8 +29,6 @@ import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 final class CaBundle {
     static final String VARIABLE = "AWS_CA_BUNDLE";
     private static final int FILE_BYTES_MAX = 4 << 20;
-    private static final Pattern CERTIFICATE = Pattern
-            .compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
 
     private CaBundle() {}
 
@@ -60,15 +58,18 @@ final class CaBundle {
         }
     }
 
-    private static List<Certificate> read(Path file) throws IOException, GeneralSecurityException {
+    private static List<Certificate> read(Path file) throws IOException {
         if (!Files.isReadable(file)) throw new IOException("the file is missing or unreadable");
-        var factory = CertificateFactory.getInstance("X.509");
-        var found = new ArrayList<Certificate>();
-        for (var pem = CERTIFICATE.matcher(SavedText.read(file, FILE_BYTES_MAX)); pem.find();)
-            found.add(factory
-                    .generateCertificate(new ByteArrayInputStream(pem.group().getBytes(UTF_8))));
-        if (found.isEmpty()) throw new IOException("it has no certificate in PEM format");
-        return found;
+        // Files that were concatenated have several marks, and each would hide a certificate.
+        var text = SavedText.read(file, FILE_BYTES_MAX).replace(SavedText.BYTE_ORDER_MARK, '\n');
+        try {
+            var found = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(text.getBytes(UTF_8)));
+            if (found.isEmpty()) throw new CertificateException();
+            return new ArrayList<>(found);
+        } catch (CertificateException garbled) {
+            throw new IOException("expected certificates in PEM format, and no key", garbled);
+        }
     }
 
     /// @param store null for the trust store of the JVM

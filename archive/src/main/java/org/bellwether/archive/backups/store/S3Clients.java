@@ -40,7 +40,7 @@ final class S3Clients implements AutoCloseable {
         tls = bucket.endpoint() == null || bucket.endpoint().getScheme().equals("https")
                 ? CaBundle.socketFactory(environment)
                 : null;
-        credentials = S3Credentials.find(environment);
+        credentials = new S3Credentials(environment);
         byRegion = regions.stream().map(region -> newClient(bucket, region)).toList();
     }
 
@@ -103,7 +103,7 @@ final class S3Clients implements AutoCloseable {
     String explain(RuntimeException failed) {
         var proxy = proxies.lastUsed();
         return S3Failures.reasonOf(failed) + (proxy == null ? "" : ", through the proxy " + proxy)
-                + (S3Failures.statusOf(failed) == 403 ? ", with " + credentials.origin() : "");
+                + (S3Failures.statusOf(failed) == 403 ? credentials.environmentHint() : "");
     }
 
     @Override
