@@ -10,10 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.Dates;
 import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.text.DurationText;
 import org.jspecify.annotations.Nullable;
 
 /// Says where backups go, and when. It has no secrets, because all nodes and all backups have it.
@@ -30,7 +30,8 @@ public record BackupSchedule(ArchiveLocation to, @Nullable Path keyFile, Duratio
     private static final int PATH_CHARS_MAX = 1024;
     /// Leaves the decision to the date while that is right.
     private static final Duration LATE_MAX = Duration.ofMinutes(1);
-    private static final Pattern TIME = Pattern.compile("(\\d{1,6}) ?(s|m|min|h|d)");
+    /// Six digits and a unit: nodes of release 0.6.0 read no longer time from a stored schedule.
+    private static final int TIME_CHARS_MAX = 7;
 
     /// Parses the texts of [#fields]. Absent ones have their defaults, and unknown ones are ignored.
     ///
@@ -72,21 +73,15 @@ public record BackupSchedule(ArchiveLocation to, @Nullable Path keyFile, Duratio
         throw new IllegalArgumentException(what + " needs an absolute path");
     }
 
-    /// Parses a time such as `30s`, `15m`, `6h` or `7d`.
+    /// Parses a positive [DurationText] of whole seconds.
     ///
     /// @param name begins the message of the [IllegalArgumentException]
     public static Duration parseDuration(String name, String text) {
-        var match = TIME.matcher(text);
-        long number = match.matches() ? Long.parseLong(match.group(1)) : 0;
-        if (number == 0)
-            throw new IllegalArgumentException(
-                    name + ": expected a time such as 30s, 15m, 6h or 7d");
-        return switch (match.group(2)) {
-            case "d" -> Duration.ofDays(number);
-            case "h" -> Duration.ofHours(number);
-            case "s" -> Duration.ofSeconds(number);
-            default -> Duration.ofMinutes(number);
-        };
+        var time = DurationText.parse(text);
+        if (time != null && time.isPositive() && time.toMillisPart() == 0
+                && textOf(time).length() <= TIME_CHARS_MAX)
+            return time;
+        throw new IllegalArgumentException(name + ": expected a time such as 30s, 15m, 6h or 7d");
     }
 
     private static String textOf(Duration time) {

@@ -33,6 +33,14 @@ class BackupScheduleTest {
         assertFalse(refused.toString().contains("hunter2"), refused::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"7", "6M", "0d", "1500ms", "1000001s"})
+    void retentionThatIsAmbiguousOrCannotBeStoredIsRefused(String keep) {
+        var refused = assertThrows(IllegalArgumentException.class,
+                () -> BackupSchedule.of(Map.of("to", "/backups", "keep", keep)));
+        assertEquals("keep: expected a time such as 30s, 15m, 6h or 7d", refused.getMessage());
+    }
+
     @Test
     void dateThatGoesBackDelaysNoBackup() {
         var schedule = BackupSchedule.of(Map.of("to", "/backups"));

@@ -489,7 +489,7 @@ class KeyValueApiTest {
         while (server.put("/v1/kv/k?ttl=300ms", "v").statusCode() == 409)
             assertTrue(System.nanoTime() < deadlineNanos);
         assertEquals(400, server.put("/v1/kv/stays?ttl=1y", "v").statusCode());
-        for (var day : List.of("1d", "24h", "1440m")) {
+        for (var day : List.of("1d", "24h", "1440m", "1440min")) {
             assertEquals(201, server.put("/v1/kv/" + day + "?ttl=" + day, "v").statusCode());
             assertEquals(Duration.ofDays(1), Options.duration("ttl", day, Long.MAX_VALUE));
         }

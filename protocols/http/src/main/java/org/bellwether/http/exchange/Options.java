@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Ack;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
@@ -13,6 +12,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Token;
+import org.bellwether.text.DurationText;
 import org.jspecify.annotations.Nullable;
 
 /// The query parameters of a request. An unknown parameter is an error, because a later version may
@@ -27,8 +27,6 @@ public record Options(Consistency consistency, Ack ack, Duration timeout, @Nulla
     private static final Duration LARGE_VALUE_TIMEOUT = Duration.ofSeconds(30);
     private static final Options DEFAULT = new Options(Consistency.LINEARIZABLE, Ack.QUORUM,
             TIMEOUT, null, null, false);
-    private static final Map<String, TimeUnit> UNITS = Map.of("ms", TimeUnit.MILLISECONDS,
-            "s", TimeUnit.SECONDS, "m", TimeUnit.MINUTES, "h", TimeUnit.HOURS, "d", TimeUnit.DAYS);
     private static final AsciiString MIN_REVISION = AsciiString.cached("KV-Min-Revision");
 
     private enum Use {
@@ -185,20 +183,10 @@ public record Options(Consistency consistency, Ack ack, Duration timeout, @Nulla
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
-    /// Parses a duration such as `500ms`, `2s`, `30m`, `12h` or `7d`.
+    /// Parses a positive [DurationText].
     public static Duration duration(String name, String text, long millisMax) {
-        int unitStart = Math.max(0, text.length() - (text.endsWith("ms") ? 2 : 1));
-        var unit = UNITS.get(text.substring(unitStart));
-        if (unit != null) {
-            try {
-                long number = AsciiNumbers.parseLong(text.substring(0, unitStart));
-                long asked = Math.multiplyExact(number, unit.toMillis(1));
-                if (asked > 0 && asked <= millisMax)
-                    return Duration.ofMillis(asked);
-            } catch (NumberFormatException | ArithmeticException notANumber) {
-                // Continues to the error below.
-            }
-        }
+        var asked = DurationText.parse(text);
+        if (asked != null && asked.isPositive() && asked.toMillis() <= millisMax) return asked;
         throw BadRequest.of(name + " is like 500ms, 2s, 30m, 12h or 7d, positive and at most "
                 + readable(millisMax) + "; got '" + Bytes.utf8(text) + "'");
     }

@@ -6,8 +6,6 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.regex.Pattern;
-import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
@@ -24,6 +22,7 @@ import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.text.DurationText;
 import org.jspecify.annotations.Nullable;
 
 /// Makes, shows and revokes the tokens with which new nodes join.
@@ -31,7 +30,6 @@ public final class InvitationRoutes {
     private static final String INVITATIONS = "/v1/invitations";
     private static final String INVITATION_PREFIX = "/v1/invitations/";
     private static final int ID_LENGTH = 8;
-    private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,5})([smhd])");
 
     private final KeyValueStore store;
     private final ClusterSecurity security;
@@ -94,18 +92,10 @@ public final class InvitationRoutes {
 
     private static Duration validity(@Nullable String text) {
         if (text == null) return Duration.ofDays(1);
-        var parts = DURATION.matcher(text);
-        if (!parts.matches()) {
-            throw BadRequest.of("expires is a time like 30m, 24h or 7d, or never; got '"
-                    + Bytes.utf8(text) + "'");
-        }
-        int number = AsciiNumbers.parseInt(parts.group(1));
-        return switch (parts.group(2)) {
-            case "s" -> Duration.ofSeconds(number);
-            case "m" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            default -> Duration.ofDays(number);
-        };
+        var asked = DurationText.parse(text);
+        if (asked != null && asked.isPositive()) return asked;
+        throw BadRequest.of("expires is a time like 30m, 24h or 7d, or never; got '"
+                + Bytes.utf8(text) + "'");
     }
 
     private void delete(Exchange exchange) {
