@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bellwether.cli.options.Sizes;
+import org.bellwether.cli.options.Variables;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.text.SavedText;
 import picocli.CommandLine.TypeConversionException;
 
 /// Starts nodes as separate processes: `bell serve` with the Java and the classes of this process.
@@ -83,7 +83,7 @@ final class NodeProcess {
     }
 
     private static String heapFlag(StorageKind storage) {
-        var limit = SavedText.value(System.getenv().getOrDefault(MEMORY_LIMIT, ""));
+        var limit = Variables.get(System.getenv(), MEMORY_LIMIT);
         if (!limit.isEmpty()) {
             try {
                 long heap = MemoryLimit.heapBytes(new Sizes().convert(limit), storage);

@@ -6,7 +6,6 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.security.Authority;
 import org.bellwether.frontend.tls.Pem;
-import org.bellwether.text.SavedText;
 
 /// The CA's certificate and key as one word, for an environment variable.
 public final class ClusterSecret {
@@ -22,7 +21,7 @@ public final class ClusterSecret {
 
     /// @throws Failure if the text is something else; the message contains nothing of it
     public static Authority decode(String text) {
-        var parts = SavedText.value(text).split("\\.", -1);
+        var parts = Variables.valueOf(VARIABLE, text).split("\\.", -1);
         try {
             if (parts.length != 2) throw new IllegalArgumentException();
             var base64 = Base64.getUrlDecoder();

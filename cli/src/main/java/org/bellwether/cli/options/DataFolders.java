@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 
 /// The folder of the node on this machine, unless another one is set.
@@ -20,7 +19,7 @@ public final class DataFolders {
     ///
     /// @return null for a user without a home
     public static @Nullable Path ofNode(Map<String, String> variables) {
-        var set = SavedText.value(variables.getOrDefault(VARIABLE, ""));
+        var set = Variables.get(variables, VARIABLE);
         if (!set.isEmpty()) {
             var image = ImageVolumes.of(variables);
             return image == null ? Path.of(set) : image.findNode(Path.of(set));

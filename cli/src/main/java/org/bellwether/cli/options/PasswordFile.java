@@ -21,7 +21,9 @@ import org.bellwether.text.SavedText;
 /// Reads a password or a token: the first line of a file, by the rule of [SavedText].
 ///
 /// Spaces and quotes around a password may be meant as a part of it, so such a line has two spellings. Both count where a
-/// password is checked. A new password is taken as it is written, with a warning.
+/// password is checked. A new password is taken as it is written, with a warning. A curved quote or
+/// an invisible character around a checked password is refused, because either reading could lock
+/// clients out.
 public final class PasswordFile {
     private static final int BYTES_MAX = Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX;
     /// The longest line in UTF-16, with a byte order mark and CRLF.
@@ -31,8 +33,12 @@ public final class PasswordFile {
 
     /// Returns the line as it is written; and then without the spaces and quotes around it, if it has some.
     ///
-    /// @throws Failure if the line is empty, too long, or no text
+    /// @throws Failure if the line is empty, too long, ambiguous, or no text
     public static List<String> spellings(Path file) {
+        return spellingsOf(file, textLine(file));
+    }
+
+    private static String textLine(Path file) {
         var content = beginning(file);
         var line = firstLine(SavedText.decode(content));
         // U+FFFD is an ordinary character if the file itself has it.
@@ -40,25 +46,33 @@ public final class PasswordFile {
         boolean isText = SavedText.isText(line)
                 || line.indexOf('\0') < 0 && Bytes.utf8(bytes.toUtf8()).equals(bytes);
         if (!isText) throw new Failure(Exit.USAGE, file + " is not a text in UTF-8 or UTF-16");
-        return spellingsOf(file, line);
+        return line;
     }
 
     private static List<String> spellingsOf(Path file, String line) {
         requireLength(file, Bytes.utf8(line));
+        var ambiguity = SavedText.ambiguityIn(line);
+        if (ambiguity != null) throw new Failure(Exit.USAGE, file + ": " + ambiguity);
         return Stream.of(line, SavedText.value(line)).filter(each -> !each.isEmpty()).distinct()
                 .toList();
     }
 
     /// Returns a password that a user will get.
     ///
-    /// @throws Failure if it is too short, or as [#spellings]
+    /// @throws Failure if it is too short, too long, or no text
     public static String newPassword(Path file) {
         return newPassword(file, warning -> System.err.println("bell: " + warning));
     }
 
     /// Like [#newPassword(Path)], for a caller that reports the warning itself.
     public static String newPassword(Path file, Consumer<String> warnings) {
-        var password = spellingsOfNew(file).getFirst();
+        var password = textLine(file);
+        requireLength(file, Bytes.utf8(password));
+        try {
+            Secrets.requireFit(password);
+        } catch (IllegalArgumentException unfit) {
+            throw new Failure(Exit.USAGE, file + ": " + unfit.getMessage());
+        }
         warnOfStrayCharacters(file.toString(), password, warnings);
         return password;
     }
@@ -66,26 +80,16 @@ public final class PasswordFile {
     /// @param source the name of a file or of a variable
     public static void warnOfStrayCharacters(String source, String password,
             Consumer<String> warnings) {
-        if (SavedText.value(password).equals(password)) return;
+        if (SavedText.value(password).equals(password) && SavedText.ambiguityIn(password) == null)
+            return;
         warnings.accept("the password in " + source + " has spaces or quotes around it"
                 + (password.contains("\r") ? ", or a carriage return" : "")
                 + "; they are a part of it, and clients must send them");
     }
 
-    /// Like [#spellings], for a password that a user will get.
-    static List<String> spellingsOfNew(Path file) {
-        var spellings = spellings(file);
-        try {
-            Secrets.requireFit(spellings.getFirst());
-        } catch (IllegalArgumentException unfit) {
-            throw new Failure(Exit.USAGE, file + ": " + unfit.getMessage());
-        }
-        return spellings;
-    }
-
     /// Returns the password for Redis ports, which may also be bytes that are no text.
     ///
-    /// @throws Failure if the line is empty, or longer than the limit for arguments of clients before AUTH
+    /// @throws Failure if the line is empty, ambiguous, or longer than the limit for arguments of clients before AUTH
     public static PortPassword ofPorts(Path file) {
         var content = beginning(file);
         var bytes = firstLine(content);

@@ -42,7 +42,7 @@ public final class SecretFiles {
     /// Returns the CA that a node would get from this option or from the environment, or null.
     public static @Nullable Authority findAuthority(@Nullable Path option,
             Map<String, String> variables) {
-        var file = SavedText.value(variables.getOrDefault("BELLWETHER_CA_KEY_FILE", ""));
+        var file = Variables.get(variables, "BELLWETHER_CA_KEY_FILE");
         if (option != null || !file.isEmpty())
             return readAuthority(option == null ? Path.of(file) : option);
         var text = variables.getOrDefault(ClusterSecret.VARIABLE, "");
@@ -79,7 +79,7 @@ public final class SecretFiles {
                     : caKeyFile + " has another CA than the cluster");
         }
         if (joins && adminPasswordFile != null && !isStream(adminPasswordFile))
-            PasswordFile.spellingsOfNew(adminPasswordFile);
+            PasswordFile.newPassword(adminPasswordFile, _ -> {});
     }
 
     /// Whether this is a pipe or a terminal, which gives its content only once.

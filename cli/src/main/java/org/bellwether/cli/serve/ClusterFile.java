@@ -1,9 +1,9 @@
 package org.bellwether.cli.serve;
 
+import java.util.LinkedHashMap;
 import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -23,9 +23,9 @@ import org.bellwether.archive.backups.BackupSchedule;
 import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.options.Voters;
+import org.bellwether.cli.serve.ConfigFile.FileSection;
 import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.PasswordHash;
 import org.bellwether.frontend.security.Permission;
 import org.bellwether.frontend.security.Rule;
@@ -37,9 +37,8 @@ import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
-/// Parses the file of `--cluster-file`: the syntax of `--config`, with sections.
+/// Parses the file of `--cluster-file`: a [ConfigFile] with sections.
 final class ClusterFile {
-    private static final int BYTES_MAX = 1 << 20;
     private static final Pattern HEADING = Pattern
             .compile("\\[\\h*(?:(settings|backups)|user\\h+(\\S+))\\h*]");
     private static final String USER = "user ";
@@ -56,11 +55,6 @@ final class ClusterFile {
     private final List<DeclaredUser> users = new ArrayList<>();
     /// The line that an error refers to.
     private int lineNumber;
-
-    private record Assignment(int line, String name, String value) {}
-
-    /// @param heading empty for the lines before the first one
-    private record FileSection(int line, String heading, List<Assignment> assignments) {}
 
     private ClusterFile(Path file, Consumer<String> warnings) {
         this.file = file;
@@ -89,54 +83,50 @@ final class ClusterFile {
     private static Declaration read(Path file, Consumer<String> warnings,
             BiConsumer<ClusterFile, FileSection> reader) {
         var parser = new ClusterFile(file, warnings);
+        List<FileSection> sections;
         try {
-            for (var section : parser.sectionsOf(SavedText.read(file, BYTES_MAX)))
+            sections = parser.sectionsOf(ConfigFile.read(file));
+        } catch (Failure invalid) {
+            throw new IllegalArgumentException(invalid.getMessage(), invalid);
+        }
+        try {
+            for (var section : sections)
                 reader.accept(parser, section);
             return new Declaration(parser.voters, parser.settings, parser.backups, parser.users);
-        } catch (IOException broken) {
-            throw new IllegalArgumentException(
-                    "cannot read " + file + ": " + FailureReason.of(broken), broken);
         } catch (IllegalArgumentException | TypeConversionException | Failure invalid) {
             throw new IllegalArgumentException(
-                    file + ", line " + Math.max(1, parser.lineNumber) + ": " + invalid.getMessage(),
+                    ConfigFile.placeOf(file, parser.lineNumber) + ": " + invalid.getMessage(),
                     invalid);
         }
     }
 
+    /// Returns the sections under the headings `settings`, `backups` and `user NAME`.
     private List<FileSection> sectionsOf(String text) {
         // A failed script leaves such a file, which would delete all declared users.
-        require(!SavedText.strip(text).isBlank(),
-                "the file is empty; to declare nothing, write a comment into it");
-        var sections = new ArrayList<>(List.of(new FileSection(1, "", new ArrayList<>())));
-        var headings = new HashSet<String>();
-        for (var written : text.lines().toList()) {
-            lineNumber++;
-            var line = OptionSources.withoutComment(SavedText.strip(written));
-            require(SavedText.isText(line), "it is not text in UTF-8 or UTF-16");
-            if (line.startsWith("[")) {
-                var match = HEADING.matcher(line);
-                require(match.matches(), "expected [settings], [backups] or [user NAME]");
-                var heading = match.group(1) != null
-                        ? match.group(1)
-                        : USER + SavedText.value(match.group(2));
-                require(headings.add(heading), "[" + heading + "] appears twice");
-                sections.add(new FileSection(lineNumber, heading, new ArrayList<>()));
-            } else if (!line.isEmpty()) {
-                sections.getLast().assignments().add(assignmentOf(line));
-            }
+        if (text.isBlank()) {
+            throw ConfigFile.failure(file, 1,
+                    "the file is empty; to declare nothing, write a comment into it");
         }
-        return sections;
+        var sections = new LinkedHashMap<String, FileSection>();
+        for (var section : ConfigFile.parse(file, text)) {
+            var heading = section.heading().isEmpty() ? "" : headingOf(section);
+            if (sections.containsKey(heading))
+                throw ConfigFile.failure(file, section.line(), "[" + heading + "] appears twice");
+            sections.put(heading, new FileSection(section.line(), heading, section.assignments()));
+        }
+        return List.copyOf(sections.values());
     }
 
-    private Assignment assignmentOf(String line) {
-        var parts = line.split("=", 2);
-        require(parts.length == 2, "expected NAME = VALUE");
-        // An unset variable of a template must not give a user all keys.
-        require(!SavedText.strip(parts[1]).isEmpty(), "the value is missing; \"\" is an empty one");
-        var value = SavedText.value(parts[1]);
-        require(!SavedText.beginsWithQuote(value),
-                "expected quotes around the whole value, or none");
-        return new Assignment(lineNumber, SavedText.strip(parts[0]), value);
+    private String headingOf(FileSection section) {
+        var match = HEADING.matcher(section.heading());
+        if (!match.matches()) {
+            throw ConfigFile.failure(file, section.line(),
+                    "expected [settings], [backups] or [user NAME]");
+        }
+        if (match.group(1) != null) return match.group(1);
+        var ambiguity = SavedText.ambiguityIn(match.group(2));
+        if (ambiguity != null) throw ConfigFile.failure(file, section.line(), ambiguity);
+        return USER + SavedText.value(match.group(2));
     }
 
     private void readSection(FileSection section) {
@@ -219,7 +209,9 @@ final class ClusterFile {
                         + ClosestName.question(name, known));
             }
             require(seen.add(name) || REPEATABLE.contains(name), name + " is set twice");
-            reader.accept(name, each.value());
+            // An unset variable of a template must not give a user all keys.
+            require(!each.written().isEmpty(), "the value is missing; \"\" is an empty one");
+            reader.accept(name, ConfigFile.valueOf(each.written()));
         }
         lineNumber = section.line();
     }

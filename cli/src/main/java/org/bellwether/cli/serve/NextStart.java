@@ -46,7 +46,7 @@ final class NextStart {
         try {
             options().checkRestartOf(running);
         } catch (Failure refused) {
-            // The cluster stores the reason, and a wrong line may have a password.
+            // The cluster stores the reason, and a wrong value may be a password.
             var reason = String.valueOf(refused.getMessage()).replaceFirst(", got .*", "");
             throw new IOException(reason, refused);
         }

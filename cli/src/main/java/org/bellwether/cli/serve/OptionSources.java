@@ -1,6 +1,5 @@
 package org.bellwether.cli.serve;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,15 +10,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.cli.options.ClusterSecret;
 import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.options.SecretFiles;
+import org.bellwether.cli.options.Variables;
 import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.text.Shell;
 import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
 ///
 /// The command line wins over a variable, and a variable over the file. The variable of
 /// `--advertise-http` is `BELLWETHER_ADVERTISE_HTTP`; an empty one counts as not set. A line of the
-/// file is `advertise-http = HOST:PORT`. Both are read by the rule of [SavedText].
+/// [ConfigFile] is `advertise-http = HOST:PORT`. Both are read by the rule of [SavedText].
 public final class OptionSources {
     private static final String FILE = "config";
     private static final String FOLDER = "dir";
@@ -45,24 +45,20 @@ public final class OptionSources {
     /// Kubernetes sets these in every pod if a service is called `bellwether` or `bellwether-NAME`.
     private static final Pattern OF_KUBERNETES = Pattern.compile("BELLWETHER_(\\w+_)?"
             + "(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
-    private static final int FILE_BYTES_MAX = 1 << 20;
+    
 
     /// By the name without dashes.
     private final Map<String, OptionSpec> options = new TreeMap<>();
     private final Map<String, String> variables;
-    private final FileSource files;
-
-    /// Reads the configuration file.
-    interface FileSource {
-        String read(Path file) throws IOException;
-    }
+    /// Returns the text of the configuration file.
+    private final Function<Path, String> files;
 
     /// @param variables the environment
     public OptionSources(CommandSpec command, Map<String, String> variables) {
-        this(command, variables, file -> SavedText.read(file, FILE_BYTES_MAX));
+        this(command, variables, ConfigFile::read);
     }
 
-    OptionSources(CommandSpec command, Map<String, String> variables, FileSource files) {
+    OptionSources(CommandSpec command, Map<String, String> variables, Function<Path, String> files) {
         this.variables = variables;
         this.files = files;
         for (var option : command.options()) {
@@ -84,7 +80,7 @@ public final class OptionSources {
     /// @throws Failure if the file cannot be read, or a line or a value is wrong
     public List<String> complete(List<String> typed) {
         var settings = new LinkedHashMap<String, Setting>();
-        var file = configFile(typed);
+        var file = configFile(typed, variables);
         if (file != null) readFile(file, settings);
         options.keySet().forEach(name -> {
             var value = variables.getOrDefault(variable(name), "");
@@ -100,13 +96,13 @@ public final class OptionSources {
 
     /// Whether [#complete] can be called again, which it cannot if the file is a pipe.
     public boolean isRepeatable(List<String> typed) {
-        var file = configFile(typed);
+        var file = configFile(typed, variables);
         return file == null || !SecretFiles.isStream(file);
     }
 
-    private @Nullable Path configFile(List<String> typed) {
+    private static @Nullable Path configFile(List<String> typed, Map<String, String> variables) {
         var value = typedValue(typed, FILE);
-        if (value == null) value = SavedText.value(variables.getOrDefault(variable(FILE), ""));
+        if (value == null) value = Variables.get(variables, variable(FILE));
         return value.isEmpty() ? null : Path.of(value);
     }
 
@@ -122,50 +118,26 @@ public final class OptionSources {
     }
 
     private void readFile(Path file, Map<String, Setting> settings) {
-        List<String> lines;
-        try {
-            lines = files.read(file).lines().toList();
-        } catch (IOException broken) {
-            throw new Failure(Exit.USAGE, "cannot read " + file + ": " + FailureReason.of(broken));
+        var sections = ConfigFile.parse(file, files.apply(file));
+        if (sections.size() > 1) {
+            throw ConfigFile.failure(file, sections.get(1).line(),
+                    "expected NAME = VALUE; only a cluster file has sections");
         }
-        for (int i = 0; i < lines.size(); i++) {
-            var line = withoutComment(SavedText.strip(lines.get(i)));
-            if (!line.isEmpty()) readLine(line, file + ", line " + (i + 1), settings);
+        for (var each : sections.getFirst().assignments()) {
+            add(each.name(), new Setting(each.written(), ConfigFile.placeOf(file, each.line())),
+                    settings);
         }
     }
 
-    /// A '#' within quotes or within a word, as in a path, does not begin a comment.
-    ///
-    /// @param line without spaces around it
-    static String withoutComment(String line) {
-        var value = SavedText.strip(line.substring(line.indexOf('=') + 1));
-        int openingQuote = line.length() - value.length();
-        int closingQuote = openingQuote + SavedText.closingQuote(value);
-        for (int i = line.indexOf('#'); i >= 0; i = line.indexOf('#', i + 1)) {
-            boolean isQuoted = i > openingQuote && i < closingQuote;
-            if (!isQuoted && (i == 0 || SavedText.isSpace(line.charAt(i - 1))))
-                return SavedText.strip(line.substring(0, i));
-        }
-        return line;
-    }
-
-    private void readLine(String line, String origin, Map<String, Setting> settings) {
-        if (!SavedText.isText(line))
-            throw new Failure(Exit.USAGE, origin + ": it is not text in UTF-8 or UTF-16");
-        int equals = line.indexOf('=');
-        if (equals < 0) {
-            throw new Failure(Exit.USAGE,
-                    origin + ": expected NAME = VALUE, got '" + line + "'");
-        }
-        var name = SavedText.strip(line.substring(0, equals));
-        var value = line.substring(equals + 1);
+    private void add(String name, Setting setting, Map<String, Setting> settings) {
+        var origin = setting.origin();
         if (!options.containsKey(name)) {
             throw new Failure(Exit.USAGE, origin + ": unknown option '" + name + "'"
                     + ClosestName.question(name, options.keySet()));
         }
-        if (SavedText.value(value).isEmpty())
+        if (SavedText.value(setting.written()).isEmpty())
             throw new Failure(Exit.USAGE, origin + ": " + name + " has no value");
-        var before = settings.put(name, new Setting(value, origin));
+        var before = settings.put(name, setting);
         if (before != null) {
             throw new Failure(Exit.USAGE,
                     origin + ": " + name + " is set twice, also in " + before.origin());
@@ -177,19 +149,21 @@ public final class OptionSources {
     private void addOption(String name, Setting setting, List<String> arguments) {
         var option = options.get(name);
         if (option == null) return;
-        var value = SavedText.value(setting.written());
+        var written = setting.written();
         try {
             if (option.arity().max() == 0) {
-                if (new Flags().convert(value)) arguments.add("--" + name);
+                if (new Flags().convert(ConfigFile.valueOf(written))) arguments.add("--" + name);
                 return;
             }
-            var parts = option.splitRegex().isEmpty()
-                    ? List.of(value)
-                    : Stream.of(value.split(option.splitRegex(), -1)).map(SavedText::value)
-                            .toList();
-            for (var part : parts)
-                check(option, part);
-            if (name.equals(FOLDER)) requireSameFolder(setting.written().strip(), value);
+            var elements = option.splitRegex().isEmpty()
+                    ? Stream.of(written)
+                    : Stream.of(SavedText.value(written).split(option.splitRegex(), -1));
+            var parts = elements.map(ConfigFile::valueOf).toList();
+            for (var converter : option.converters()) {
+                for (var part : parts)
+                    converter.convert(part);
+            }
+            if (name.equals(FOLDER)) requireSameFolder(written.strip(), parts.getFirst());
             arguments.add("--" + name + "=" + String.join(option.splitRegex(), parts));
         } catch (Exception refused) {
             throw new Failure(Exit.USAGE,
@@ -197,16 +171,7 @@ public final class OptionSources {
         }
     }
 
-    private static void check(OptionSpec option, String value) throws Exception {
-        if (SavedText.beginsWithQuote(value)) {
-            throw new TypeConversionException(
-                    "expected quotes around the whole value, or none, got " + value);
-        }
-        for (var converter : option.converters())
-            converter.convert(value);
-    }
-
-    /// Earlier releases took quotes and no-break spaces for a part of the name. A node that has its data there must not
+    /// Earlier releases took quotes for a part of the name. A node that has its data there must not
     /// start as a new, empty one.
     private static void requireSameFolder(String written, String value) {
         if (!written.equals(value) && Files.isDirectory(Path.of(written, "log"))

@@ -1,5 +1,6 @@
 package org.bellwether.cli.serve;
 
+import org.bellwether.cli.options.Variables;
 import org.bellwether.server.start.Proof;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.cli.terminal.FailureReason;
@@ -142,9 +143,9 @@ public final class SecurityOptions {
     }
 
     private @Nullable JoinToken token() {
-        var text = SavedText.value(tokenFile == null
-                ? System.getenv().getOrDefault(TOKEN, "")
-                : PasswordFile.spellings(tokenFile).getFirst());
+        var text = tokenFile == null
+                ? Variables.get(System.getenv(), TOKEN)
+                : SavedText.value(PasswordFile.spellings(tokenFile).getFirst());
         if (text.isBlank()) return null;
         // The whole line that `bell invite` prints.
         if (text.startsWith(TOKEN + "="))

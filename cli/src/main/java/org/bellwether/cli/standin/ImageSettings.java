@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.cli.options.ImageVolumes;
+import org.bellwether.cli.options.Variables;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 
 /// The environment variables and mounted files that configure the images of Bitnami, Valkey and
@@ -44,7 +44,7 @@ final class ImageSettings {
         }
 
         String text() {
-            return SavedText.value(value().toUtf8());
+            return Variables.valueOf(name, value().toUtf8());
         }
 
         boolean isYes() {

@@ -4,17 +4,20 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,8 +67,7 @@ class PasswordFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"open sesame ", "\topen sesame", "\"open sesame\"", "'open sesame' ",
-            "“open sesame”", "open sesame\u00a0"})
+    @ValueSource(strings = {"open sesame ", "\topen sesame", "\"open sesame\"", "'open sesame' "})
     void passwordWithSpacesOrQuotesHasTwoSpellings(String line) throws IOException {
         var file = Files.writeString(dir.resolve("saved"), line + "\n");
         assertEquals(List.of(line, "open sesame"), PasswordFile.spellings(file));
@@ -74,6 +76,21 @@ class PasswordFileTest {
         assertTrue(ofPorts.matches(line.getBytes(UTF_8)));
         assertTrue(ofPorts.matches("open sesame".getBytes(UTF_8)));
         assertFalse(ofPorts.matches("open".getBytes(UTF_8)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"“open sesame”", "open sesame\u00a0", "\u200Bopen sesame"})
+    void pastedCharacterIsPartOfANewPassword_andNeedsPlainQuotesWhereItIsChecked(String line)
+            throws IOException {
+        var file = Files.writeString(dir.resolve("saved"), line + "\n");
+        var warnings = new ArrayList<String>();
+        assertEquals(line, PasswordFile.newPassword(file, warnings::add));
+        assertEquals(1, warnings.size());
+        refused(file + ": remove the character U+", file);
+        assertThrows(Failure.class, () -> PasswordFile.spellings(file));
+
+        Files.writeString(file, '"' + line + '"');
+        assertTrue(PasswordFile.ofPorts(file).matches(line.getBytes(UTF_8)));
     }
 
     @Test

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -99,7 +99,7 @@ class OptionSourcesTest {
     void fileIsReadAsEditorsSaveIt(String encoding) throws IOException {
         for (var end : List.of("\n", "\r\n", "\r")) {
             var file = Files.writeString(dir.resolve("saved"), String.join(end,
-                    "\uFEFFdir\u00a0=\u00a0\"/my # däta\"\u00a0# it's = \"here\"", "name = “n 1”",
+                    "\uFEFFdir\t= \"/my # däta\"\t# it's = \"here\"", "name = 'n 1'",
                     "join = 'a:1', \"b:2\" , c:3", "http-hosts = \"a, b\"", "new = Yes"),
                     Charset.forName(encoding));
             assertEquals(List.of("--dir=/my # däta", "--name=n 1", "--join=a:1,b:2,c:3",
@@ -122,12 +122,36 @@ class OptionSourcesTest {
 
     @Test
     void dataInAFolderWithTheWrittenNameIsNotLeftBehind() throws IOException {
-        assumeTrue("UTF-8".equals(System.getProperty("native.encoding")),
-                "file names are ASCII here");
-        var written = dir.resolve("data") + "\u00a0";
-        Files.createDirectories(Path.of(written, "log"));
-        assertEquals("BELLWETHER_DIR: dir: the node's data is in '" + written + "'; move it to "
-                + dir.resolve("data"), refusal(Map.of("BELLWETHER_DIR", written)));
+        // With its quotes, the name is relative to the working directory.
+        var name = dir.getFileName().toString();
+        var written = Path.of('"' + name + '"');
+        var log = Files.createDirectories(written.resolve("log"));
+        try {
+            assertEquals(
+                    "BELLWETHER_DIR: dir: the node's data is in '" + written.toAbsolutePath()
+                            + "'; move it to " + name,
+                    refusal(Map.of("BELLWETHER_DIR", written.toString())));
+        } finally {
+            Files.delete(log);
+            Files.delete(written);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name = “n 1”", "name\u00a0= a", "name =\u00a0a", "name = a\u00a0# b",
+            "name = a \u200B# b", "\uFEFFname = a", "\u00a0", "join = a:1,\u00a0b:2"})
+    void curvedQuoteOrInvisibleCharacterIsNamed(String line) throws IOException {
+        var refusal = refusal(Map.of(), "--config", file("# first", line));
+        assertTrue(refusal.matches(".*, line 2: .*remove the character U\\+.*"), refusal);
+    }
+
+    @Test
+    void plainQuotesKeepAnInvisibleCharacter() {
+        assertEquals(
+                "BELLWETHER_NAME: name: remove the character U+00A0 (no-break space), or put the"
+                        + " value in plain quotes to keep it",
+                refusal(Map.of("BELLWETHER_NAME", "a\u00a0")));
+        assertEquals(List.of("--name=a\u00a0"), added(Map.of("BELLWETHER_NAME", "'a\u00a0'")));
     }
 
     @ParameterizedTest
@@ -137,12 +161,13 @@ class OptionSourcesTest {
             "zzzzzzzz = 1 | unknown option 'zzzzzzzz'",
             "until-eof = true | unknown option 'until-eof'",
             "config = other | unknown option 'config'",
-            "http | expected NAME = VALUE, got 'http'",
+            "http | expected NAME = VALUE",
+            "[settings] | expected NAME = VALUE; only a cluster file has sections",
             "http = | http has no value",
             "http = a | http: expected host:port, got 'a'",
             "join = a:1,b | join: expected host:port, got 'b'",
-            "dir = \"/a | dir: expected quotes around the whole value, or none, got \"/a",
-            "dir = \"/a\"/b | dir: expected quotes around the whole value, or none, got \"/a\"/b",
+            "dir = \"/a | dir: expected quotes around the whole value, or none",
+            "dir = \"/a\"/b | dir: expected quotes around the whole value, or none",
             "dir = \"\" | dir has no value",
             "new = 2 | new: expected true or false, got '2'"})
     void wrongLineIsNamed(String line, String error) throws IOException {

@@ -7,22 +7,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// The rule by which configuration, password, token and certificate files are read, and the values of variables.
+/// The rule by which configuration, password, token and certificate files are read, and the values
+/// of environment variables.
 ///
-/// A file is UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. The mark is not a part of the text. Spaces
-/// around a value are not a part of it, and neither is one pair of quotes. That includes the no-break spaces and the curved
-/// quotes that come with text from a web page or a word processor. A backslash has no special meaning.
-///
-/// `build/jvm.sh` reads two options before the JVM starts, and follows the same rule.
+/// A file is UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. The mark is
+/// not a part of the text. Spaces around a value are not a part of it, and neither is one pair of
+/// ASCII quotes. A backslash has no special meaning.
 public final class SavedText {
+    public static final char BYTE_ORDER_MARK = '\uFEFF';
     /// Stands for bytes that are not text.
     private static final char MALFORMED = '\uFFFD';
-    public static final char BYTE_ORDER_MARK = '\uFEFF';
-    private static final char ZERO_WIDTH_SPACE = '\u200B';
-    /// Each opening quote is above its closing quote.
-    private static final String OPENING_QUOTES = "\"'“‘„";
-    private static final String CLOSING_QUOTES = "\"'”’“";
+    /// Web pages and word processors put these in place of quotes and spaces.
+    private static final Pattern LOOKALIKE = Pattern.compile("^[“‘„\\p{Z}\\p{Cf}]|[\\p{Z}\\p{Cf}]\\z");
 
     private SavedText() {}
 
@@ -55,40 +54,28 @@ public final class SavedText {
 
     /// Returns the text without the spaces and the quotes around it. Spaces within the quotes stay.
     public static String value(String written) {
-        var text = strip(written);
-        return !text.isEmpty() && closingQuote(text) == text.length() - 1
+        var text = written.strip();
+        return beginsWithQuote(text) && text.indexOf(text.charAt(0), 1) == text.length() - 1
                 ? text.substring(1, text.length() - 1)
                 : text;
     }
 
     /// Returns a [#value] in which case and further spaces have no meaning, such as a size or `yes`, in lower case.
     public static String keyword(String written) {
-        return strip(value(written)).toLowerCase(Locale.ROOT);
-    }
-
-    public static String strip(String text) {
-        int start = 0;
-        int end = text.length();
-        while (start < end && isSpace(text.charAt(start)))
-            start++;
-        while (end > start && isSpace(text.charAt(end - 1)))
-            end--;
-        return text.substring(start, end);
-    }
-
-    public static boolean isSpace(char character) {
-        return Character.isWhitespace(character) || Character.isSpaceChar(character)
-                || character == ZERO_WIDTH_SPACE || character == BYTE_ORDER_MARK;
+        return value(written).strip().toLowerCase(Locale.ROOT);
     }
 
     public static boolean beginsWithQuote(String text) {
-        return !text.isEmpty() && OPENING_QUOTES.indexOf(text.charAt(0)) >= 0;
+        return text.startsWith("\"") || text.startsWith("'");
     }
 
-    /// Returns the index of the quote that closes the one at the beginning; -1 if either is missing.
-    public static int closingQuote(String text) {
-        return beginsWithQuote(text)
-                ? text.indexOf(CLOSING_QUOTES.charAt(OPENING_QUOTES.indexOf(text.charAt(0))), 1)
-                : -1;
+    /// Returns an error message if a curved quote or an invisible character stands around a value,
+    /// and otherwise null. Its author may or may not mean it as a part of the value.
+    public static @Nullable String ambiguityIn(String written) {
+        var found = LOOKALIKE.matcher(written.strip());
+        if (!found.find()) return null;
+        int character = found.group().codePointAt(0);
+        return "remove the character U+%04X (%s), or put the value in plain quotes to keep it"
+                .formatted(character, Character.getName(character).toLowerCase(Locale.ROOT));
     }
 }

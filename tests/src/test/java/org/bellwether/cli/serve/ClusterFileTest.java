@@ -86,6 +86,8 @@ class ClusterFileTest {
             [user a];read = a                 | line 1: a user needs a password-file
             [user a];password-file = missing  | line 2: cannot read
             [user a];prefix =                 | line 2: the value is missing
+            [user a];prefix = “a”             | line 2: remove the character U+201C
+            [user “a”]                        | line 1: remove the character U+201C
             [user a];prefix = a*              | line 2: a prefix is not a pattern
             [user a];password = hunter2       | line 2: unknown option
             [user a];hunter2                  | line 2: expected NAME = VALUE
