@@ -100,90 +100,30 @@ train_aot() { # JDK JAR
   rm -rf "$folder"
 }
 
-# Prints a file in UTF-8, with LF at the end of each line. See SavedText for the rule.
-saved_text() { # FILE
-  case "$(head -c 2 "$1" | od -An -tx1 | tr -d ' ')" in
-    fffe | feff) iconv -c -f UTF-16 -t UTF-8 <"$1" ;;
-    *) cat <"$1" ;;
-  esac | LC_ALL=C tr '\r' '\n'
-}
-
-# Keeps only the characters that sizes, keywords and comments need. This drops quotes, byte order marks and all kinds of spaces.
-# It also makes some wrong values look right, which does no harm: the program refuses them.
-bare() {
-  LC_ALL=C tr -cd 'A-Za-z0-9.=#\n-' | LC_ALL=C tr '[:upper:]' '[:lower:]'
-}
-
-# Prints the value of an option on the command line. Fails if it is not there.
-typed_option() { # NAME ARGUMENT …
-  local name="$1"
-  while shift && [ $# -gt 0 ]; do
-    case "$1" in
-      "--$name") printf '%s\n' "${2:-}" && return ;;
-      "--$name="*) printf '%s\n' "${1#*=}" && return ;;
-    esac
-  done
-  return 1
-}
-
-# Prints the name of the configuration file of `bell serve`, or nothing.
-config_file() { # ARGUMENT …
-  local file="${BELLWETHER_CONFIG:-}"
-  if typed_option config "$@"; then return; fi
-  if [ -f "$file" ]; then
-    printf '%s\n' "$file"
-  else # without the spaces and quotes around it
-    printf '%s\n' "$file" | LC_ALL=C sed -E 's/^[^A-Za-z0-9./_-]+//; s/[^A-Za-z0-9._-]+$//'
-  fi
-}
-
-# Prints the bare value of an option of `bell serve`, or nothing. As in the program, the command line wins over the variable,
-# and the variable over the file.
-serve_option() { # NAME VARIABLE ARGUMENT …
-  local name="$1" variable="$2" value file
+# Prints the flag for the heap of a node, or nothing. The program computes it from the node's options, in a JVM of its own.
+# That JVM does not get the user's flags, which may load an agent or open a port.
+heap_flag() ( # JDK JAR ARGUMENT …
+  local jdk="$1" jar="$2"
   shift 2
-  value="$({ typed_option "$name" "$@" || printf '%s\n' "${!variable:-}"; } | bare)"
-  file="$(config_file "$@")"
-  if [ -z "$value" ] && [ -f "$file" ] && [ -r "$file" ]; then
-    value="$(saved_text "$file" | bare | sed -n "s/^$name=\([^#]*\).*/\1/p")" || true
-  fi
-  echo "$value"
-}
+  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  exec "$jdk/bin/java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable \
+    -XX:+DisplayVMOutputToStderr -cp "$jar" org.bellwether.cli.serve.HeapFlag "$@"
+)
 
-# Prints a bare size in MiB, or 0 if it is none. See Sizes for the spellings.
-mebibytes() { # SIZE
-  local size='^([0-9]{1,15})(\.([0-9]{1,2}))?([kmgt]?)i?b?$' fraction hundredths
-  if ! [[ "$1" =~ $size ]]; then
+# Prints the size in a JVM flag, such as 512m, in bytes; 0 if it is none.
+jvm_bytes() { # SIZE
+  if ! [[ "$1" =~ ^([0-9]{1,15})([kKmMgGtT]?)$ ]]; then
     echo 0
     return
   fi
-  fraction="${BASH_REMATCH[3]}00"
-  hundredths=$((10#${BASH_REMATCH[1]}${fraction:0:2}))
-  case "${BASH_REMATCH[4]}" in
-    # No machine has more, and the product would overflow.
-    t) echo $((hundredths >> 32 ? 0 : (hundredths << 20) / 100)) ;;
-    g) echo $((hundredths >> 32 ? 0 : (hundredths << 10) / 100)) ;;
-    m) echo $((hundredths / 100)) ;;
-    k) echo $((hundredths / 100 >> 10)) ;;
-    *) echo $((hundredths / 100 >> 20)) ;;
+  local number=$((10#${BASH_REMATCH[1]}))
+  case "${BASH_REMATCH[2]}" in
+    [kK]) echo $((number << 10)) ;;
+    [mM]) echo $((number << 20)) ;;
+    [gG]) echo $((number << 30)) ;;
+    [tT]) echo $((number << 40)) ;;
+    *) echo "$number" ;;
   esac
-}
-
-# Prints the flag for the heap of a node, which follows from its options --memory-limit and --storage. The program gives the
-# rest of the limit to RocksDB, and reports a wrong limit: see MemoryLimit.
-heap_flag() { # ARGUMENT …
-  local limit heap storage
-  storage="$(serve_option storage BELLWETHER_STORAGE "$@")"
-  limit="$(mebibytes "$(serve_option memory-limit BELLWETHER_MEMORY_LIMIT "$@")")"
-  if [ "$limit" -ge 512 ] && [ "$limit" -le 1048576 ]; then
-    heap=$((limit - limit / 8 - 384))
-    heap=$((heap > 20480 ? 20480 : heap))
-    heap=$((heap < limit / 2 ? limit / 2 : heap))
-    if [ "$storage" = memory ]; then heap=$((limit - limit / 8 - 112)); fi
-    echo "-Xmx${heap}m"
-  elif [ "$storage" = memory ]; then
-    echo "-XX:MaxRAMPercentage=50"
-  fi
 }
 
 # The JVM does not start if its initial heap is larger than its maximum, and a variable for all Java programs of a machine may
@@ -200,8 +140,7 @@ initial_heap_flag() { # FLAG …
       -XX:MaxHeapSize=*) maximum="${flag#*=}" ;;
     esac
   done
-  if [ -n "$initial" ] && [ -n "$maximum" ] &&
-    [ "$(mebibytes "$(bare <<<"$initial")")" -gt "$(mebibytes "$(bare <<<"$maximum")")" ]; then
+  if [ -n "$initial" ] && [ -n "$maximum" ] && [ "$(jvm_bytes "$initial")" -gt "$(jvm_bytes "$maximum")" ]; then
     echo "-Xms$maximum"
   fi
 }
@@ -254,19 +193,19 @@ run_bell() { # JDK JAR ARGUMENT …
 
   case "${1:-}" in
     serve | redis-server | back-to-redis)
-      flags="$(heap_flag "$@") $BELLWETHER_NODE_FLAGS" cache="${BELL_AOT_CACHE:-}"
+      flags="$(heap_flag "$jdk" "$jar" "$@") $BELLWETHER_NODE_FLAGS" cache="${BELL_AOT_CACHE:-}"
       ;;
     dev)
       flags="$small"
       # The program computes the heap of each node, which is at least this one.
       # shellcheck disable=SC2046,SC2086 # flags are words
-      BELLWETHER_NODE_FLAGS+=" $(initial_heap_flag $(heap_flag --storage rocksdb --config '') $BELLWETHER_NODE_FLAGS)"
+      BELLWETHER_NODE_FLAGS+=" $(initial_heap_flag $(heap_flag "$jdk" "$jar" --storage rocksdb --config '') $BELLWETHER_NODE_FLAGS)"
       ;;
     simulate) flags="$common_flags -XX:+UseParallelGC $user" cache="" ;;
     # It holds values of 32 MiB, and the names of the keys that it must compare again.
     import | export) flags="$common_flags $aot_quiet -XX:+UseSerialGC -Xmx512m --sun-misc-unsafe-memory-access=allow $user" ;;
     recover | restore | check) flags="$large" ;;
-    backup) if typed_option dir "$@" >/dev/null; then flags="$large"; else flags="$small"; fi ;;
+    backup) if [[ " $* " = *" --dir"[\ =]* ]]; then flags="$large"; else flags="$small"; fi ;;
     *)
       flags="$small"
       # If memory runs out, the kernel must kill this command, and not the node beside it.

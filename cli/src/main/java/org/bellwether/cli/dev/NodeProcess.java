@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.bellwether.cli.options.Sizes;
 import org.bellwether.cli.options.Variables;
+import org.bellwether.cli.serve.HeapFlag;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
 import picocli.CommandLine.TypeConversionException;
 
@@ -35,8 +35,6 @@ final class NodeProcess {
     /// default.
     private static final String HEAP = "-XX:MaxRAMPercentage=8";
     private static final String HEAP_WITH_TABLES = "-XX:MaxRAMPercentage=16";
-    private static final long HEAP_BYTES_MIN = 64L << 20;
-    private static final long HEAP_BYTES_MAX = 1L << 40;
     private static final String MAIN_CLASS = "org.bellwether.cli.Bell";
     private static final String LOG = "node.log";
     private static final String PID = "node.pid";
@@ -86,9 +84,7 @@ final class NodeProcess {
         var limit = Variables.get(System.getenv(), MEMORY_LIMIT);
         if (!limit.isEmpty()) {
             try {
-                long heap = MemoryLimit.heapBytes(new Sizes().convert(limit), storage);
-                // The JVM must start, so that the node can report a limit that is out of range.
-                return "-Xmx" + Math.clamp(heap, HEAP_BYTES_MIN, HEAP_BYTES_MAX);
+                return HeapFlag.forLimit(new Sizes().convert(limit), storage);
             } catch (TypeConversionException wrong) {
                 throw new Failure(Exit.USAGE, MEMORY_LIMIT + ": " + wrong.getMessage());
             }

@@ -7,7 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /// Parses sizes in bytes: `4096`, `64k`, `16m`, `1.5g`, and the spellings of Redis, Java and Kubernetes, such as `2gb`, `2G` and
-/// `2 GiB`. All units are powers of 1,024. The function `mebibytes` in `build/jvm.sh` reads the same.
+/// `2 GiB`. All units are powers of 1,024.
 public final class Sizes implements ITypeConverter<Long> {
     /// Three digits after the point could be thousands.
     private static final Pattern FORM = Pattern

@@ -94,6 +94,21 @@ public final class OptionSources {
         return all;
     }
 
+    /// Returns the unchecked value that [#complete] would give one option; empty if it has none. A
+    /// file that is a pipe counts as empty, because it can be read only once.
+    ///
+    /// @throws Failure if the file cannot be read, or a line is wrong
+    static String find(String name, List<String> typed, Map<String, String> variables) {
+        var value = typedValue(typed, name);
+        if (value == null) value = Variables.get(variables, variable(name));
+        var file = configFile(typed, variables);
+        if (!value.isEmpty() || file == null || SecretFiles.isStream(file)) return value;
+        for (var each : ConfigFile.parse(file, ConfigFile.read(file)).getFirst().assignments()) {
+            if (each.name().equals(name)) return SavedText.value(each.written());
+        }
+        return "";
+    }
+
     /// Whether [#complete] can be called again, which it cannot if the file is a pipe.
     public boolean isRepeatable(List<String> typed) {
         var file = configFile(typed, variables);

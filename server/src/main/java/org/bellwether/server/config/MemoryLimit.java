@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.bellwether.memory.MemoryBudget;
 
 /// Makes the [MemoryBudget] of a node from `--memory-limit`, or from the size of its machine. The JVM gets its heap
-/// before the program starts, so `build/jvm.sh` computes it from the same limit: [#heapBytes].
+/// before the node starts, so the launcher asks for it first: [#heapBytes].
 public final class MemoryLimit {
     private static final long MIB = 1 << 20;
     static final long LIMIT_BYTES_MIN = 512 * MIB;
@@ -67,7 +67,7 @@ public final class MemoryLimit {
         return new MemoryBudget(limit, heap, tables, false);
     }
 
-    /// Returns the heap for a limit. The function `heap_flag` in `build/jvm.sh` computes the same.
+    /// Returns the heap for a limit.
     public static long heapBytes(long limit, StorageKind kind) {
         long most = limit - limit / 8;
         if (kind == StorageKind.MEMORY) return most - 112 * MIB;

@@ -1,7 +1,5 @@
 package org.bellwether.tests.packaging;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,8 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.bellwether.cli.serve.OptionSources;
-import org.bellwether.cli.serve.ServeCommand;
+import org.bellwether.cli.serve.HeapFlag;
 import org.bellwether.text.Shell;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
@@ -30,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /// The script `bell` in a checkout: it finds a JDK, builds the program, and chooses the flags of the JVM.
 @Tag("integration")
@@ -119,44 +115,6 @@ class LauncherTest {
                 && said.lastIndexOf("-Xmx") == said.indexOf("-Xmx300m"), said);
     }
 
-    /// The script and the program read the same file, variables and arguments, and must find the same heap.
-    @ParameterizedTest
-    @ValueSource(strings = {"2G", "3gb", "2 GiB", "4Gi", "1.5g", "2.25\u00a0GB", "\"2g\"", "' 3G '",
-            "“2g”", "\u00a02048M\u3000", "2097152kB", "4294967296", "0003g", "1T"})
-    @Tag("long")
-    void scriptReadsEverySpellingOfTheProgram(String size, @TempDir Path dir) throws Exception {
-        var text = "\uFEFFmemory-limit\u00a0= " + size + "\u00a0# 上 = 9g\r\n# storage = rocksdb\r"
-                + " storage=\"Memory\"\r\n";
-        for (var encoding : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-            var file = Files.writeString(dir.resolve("my conf"), text, encoding);
-            expectHeapOfTheProgram(Map.of(), "--config", file.toString());
-        }
-        expectHeapOfTheProgram(Map.of("BELLWETHER_MEMORY_LIMIT", "''", "BELLWETHER_CONFIG",
-                " \"" + dir.resolve("my conf") + "\"\r"));
-        expectHeapOfTheProgram(Map.of("BELLWETHER_MEMORY_LIMIT", size + "\r"));
-        expectHeapOfTheProgram(Map.of("BELLWETHER_STORAGE", "'MEMORY'"), "--memory-limit", size);
-    }
-
-    private static void expectHeapOfTheProgram(Map<String, String> variables, String... typed)
-            throws Exception {
-        var serve = new CommandLine(new ServeCommand());
-        var options = serve.parseArgs(new OptionSources(serve.getCommandSpec(), variables)
-                .complete(List.of(typed)).toArray(String[]::new));
-        long heap = MemoryLimit.heapBytes(options.matchedOptionValue("--memory-limit", 0L),
-                options.matchedOptionValue("--storage", StorageKind.ROCKSDB));
-        // On standard input, because the locale of this process may have only ASCII for arguments.
-        var script = new StringBuilder(". ../build/jvm.sh\n");
-        variables.forEach((name, value) -> script.append(name + "=" + Shell.quote(value) + "\n"));
-        script.append("heap_flag");
-        List.of(typed).forEach(word -> script.append(' ').append(Shell.quote(word)));
-        var bash = new ProcessBuilder("bash", "-euo", "pipefail").redirectErrorStream(true).start();
-        try (var input = bash.outputWriter(UTF_8)) {
-            input.append(script);
-        }
-        var said = new String(bash.getInputStream().readAllBytes(), UTF_8);
-        assertEquals("-Xmx" + (heap >> 20) + "m\n", said, script::toString);
-    }
-
     /// The real JVM checks the flags, those for the nodes of `bell dev` too.
     @ParameterizedTest
     @CsvSource({"JAVA_TOOL_OPTIONS, -Xms600m, get", "JDK_JAVA_OPTIONS, -Xms1G, serve",
@@ -199,7 +157,14 @@ class LauncherTest {
 
     private static void fakeJdk(Path dir, String java) throws IOException {
         Files.writeString(dir.resolve("release"), "JAVA_VERSION=\"25\"\n");
-        program(Files.createDirectory(dir.resolve("bin")).resolve("java"), java);
+        // The real program computes the heap, with the classes of this build in place of the jar.
+        program(Files.createDirectory(dir.resolve("bin")).resolve("java"), """
+                case "$*" in *%1$s*)
+                  while [ "$1" != %1$s ]; do shift; done
+                  exec %2$s -cp %3$s "$@"
+                esac
+                """.formatted(HeapFlag.class.getName(), Shell.quote(BellProgram.JAVA),
+                Shell.quote(System.getProperty("java.class.path"))) + java);
     }
 
     private static void program(Path file, String script) throws IOException {
