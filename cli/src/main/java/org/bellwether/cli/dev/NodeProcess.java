@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bellwether.cli.options.Sizes;
-import org.bellwether.cli.options.Variables;
+import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.cli.serve.HeapFlag;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -81,7 +81,7 @@ final class NodeProcess {
     }
 
     private static String heapFlag(StorageKind storage) {
-        var limit = Variables.get(System.getenv(), MEMORY_LIMIT);
+        var limit = EnvironmentVariables.get(System.getenv(), MEMORY_LIMIT);
         if (!limit.isEmpty()) {
             try {
                 return HeapFlag.forLimit(new Sizes().convert(limit), storage);

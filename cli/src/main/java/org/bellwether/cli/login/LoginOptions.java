@@ -14,7 +14,7 @@ import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.options.SecretFiles;
-import org.bellwether.cli.options.Variables;
+import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
@@ -50,7 +50,7 @@ public final class LoginOptions {
     /// @param variables the environment, for options that are not given
     ClientLogin find(List<NodeUrl> wanted, Map<String, String> variables) {
         var authorities = ca == null ? path(variables, "BELLWETHER_CA") : ca;
-        var name = user == null ? Variables.get(variables, "BELLWETHER_USER") : user;
+        var name = user == null ? EnvironmentVariables.get(variables, "BELLWETHER_USER") : user;
         var file = passwordFile == null
                 ? path(variables, "BELLWETHER_PASSWORD_FILE")
                 : passwordFile;
@@ -99,7 +99,7 @@ public final class LoginOptions {
     }
 
     private static @Nullable Path path(Map<String, String> variables, String name) {
-        var value = Variables.get(variables, name);
+        var value = EnvironmentVariables.get(variables, name);
         return value.isEmpty() ? null : Path.of(value);
     }
 

@@ -21,7 +21,7 @@ public final class ClusterSecret {
 
     /// @throws Failure if the text is something else; the message contains nothing of it
     public static Authority decode(String text) {
-        var parts = Variables.valueOf(VARIABLE, text).split("\\.", -1);
+        var parts = EnvironmentVariables.valueOf(VARIABLE, text).split("\\.", -1);
         try {
             if (parts.length != 2) throw new IllegalArgumentException();
             var base64 = Base64.getUrlDecoder();

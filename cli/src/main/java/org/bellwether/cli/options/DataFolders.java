@@ -19,7 +19,7 @@ public final class DataFolders {
     ///
     /// @return null for a user without a home
     public static @Nullable Path ofNode(Map<String, String> variables) {
-        var set = Variables.get(variables, VARIABLE);
+        var set = EnvironmentVariables.get(variables, VARIABLE);
         if (!set.isEmpty()) {
             var image = ImageVolumes.of(variables);
             return image == null ? Path.of(set) : image.findNode(Path.of(set));

@@ -42,7 +42,7 @@ public final class SecretFiles {
     /// Returns the CA that a node would get from this option or from the environment, or null.
     public static @Nullable Authority findAuthority(@Nullable Path option,
             Map<String, String> variables) {
-        var file = Variables.get(variables, "BELLWETHER_CA_KEY_FILE");
+        var file = EnvironmentVariables.get(variables, "BELLWETHER_CA_KEY_FILE");
         if (option != null || !file.isEmpty())
             return readAuthority(option == null ? Path.of(file) : option);
         var text = variables.getOrDefault(ClusterSecret.VARIABLE, "");

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.bellwether.cli.options.ClusterSecret;
 import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.options.SecretFiles;
-import org.bellwether.cli.options.Variables;
+import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -100,7 +100,7 @@ public final class OptionSources {
     /// @throws Failure if the file cannot be read, or a line is wrong
     static String find(String name, List<String> typed, Map<String, String> variables) {
         var value = typedValue(typed, name);
-        if (value == null) value = Variables.get(variables, variable(name));
+        if (value == null) value = EnvironmentVariables.get(variables, variable(name));
         var file = configFile(typed, variables);
         if (!value.isEmpty() || file == null || SecretFiles.isStream(file)) return value;
         for (var each : ConfigFile.parse(file, ConfigFile.read(file)).getFirst().assignments()) {
@@ -117,7 +117,7 @@ public final class OptionSources {
 
     private static @Nullable Path configFile(List<String> typed, Map<String, String> variables) {
         var value = typedValue(typed, FILE);
-        if (value == null) value = Variables.get(variables, variable(FILE));
+        if (value == null) value = EnvironmentVariables.get(variables, variable(FILE));
         return value.isEmpty() ? null : Path.of(value);
     }
 

@@ -1,6 +1,6 @@
 package org.bellwether.cli.serve;
 
-import org.bellwether.cli.options.Variables;
+import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.server.start.Proof;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.cli.terminal.FailureReason;
@@ -144,7 +144,7 @@ public final class SecurityOptions {
 
     private @Nullable JoinToken token() {
         var text = tokenFile == null
-                ? Variables.get(System.getenv(), TOKEN)
+                ? EnvironmentVariables.get(System.getenv(), TOKEN)
                 : SavedText.value(PasswordFile.spellings(tokenFile).getFirst());
         if (text.isBlank()) return null;
         // The whole line that `bell invite` prints.

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.cli.options.ImageVolumes;
-import org.bellwether.cli.options.Variables;
+import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ final class ImageSettings {
         }
 
         String text() {
-            return Variables.valueOf(name, value().toUtf8());
+            return EnvironmentVariables.valueOf(name, value().toUtf8());
         }
 
         boolean isYes() {

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.cli.options.ImageVolumes;
-import org.bellwether.cli.options.Variables;
+import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
@@ -170,6 +170,6 @@ final class ServiceOptions {
     }
 
     private String keyword(String variable) {
-        return SavedText.keyword(Variables.get(variables, variable));
+        return SavedText.keyword(EnvironmentVariables.get(variables, variable));
     }
 }

@@ -6,8 +6,8 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.text.SavedText;
 
 /// Reads environment variables by the rule of [SavedText].
-public final class Variables {
-    private Variables() {}
+public final class EnvironmentVariables {
+    private EnvironmentVariables() {}
 
     /// Returns an empty text if the variable is not set.
     ///
