@@ -9,16 +9,23 @@ import org.jspecify.annotations.Nullable;
 /// This node's estimate of the cluster's two clocks: the last logged [Stamp], plus the time since
 /// then by the monotonic clock. Pure.
 ///
-/// **Wall clocks count only as a majority** ([ClockRange#ofMajority]). The date moves into the
-/// majority's range, and otherwise runs on. So it stays right if one of two answering voters is wrong.
+/// The *elapsed time* ends TTLs such as `EXPIRE k 60`, and the *date* ends those of `EXPIREAT`. The
+/// elapsed time ignores wall clocks, except to count downtime: see [DowntimeGap]. These are the
+/// rules for the date, with three voters:
 ///
-/// **The elapsed time follows the date only across a gap**: the time from an entry until now, if
-/// this node has not heard that entry's leader tell its time, as after a start. The gap ends when the
-/// majority confirms the date. It does not count where that could expire a key early:
-/// * for as far as the logged date may have been behind ([DateDoubt]);
-/// * beyond this node's own estimate, if it was running;
-/// * while a key lives whose TTL this leader has set during the gap, or its unapplied entries
-///   might set one.
+/// 1. **Only a majority of the wall clocks moves the date**, into [their range][ClockRange#ofMajority].
+///    If they show 12:00, 12:00 and 1970, the date becomes 12:00. If only two answer, with 12:00
+///    and 13:00, a date of 11:00 moves to 12:00, and one of 12:30 runs on.
+/// 2. **Small differences are ignored.** If the majority is 50 ms ahead, the date stays. If it is
+///    an hour ahead, the date jumps, and a key with a TTL of 60 s still lives for 60 s.
+/// 3. **Entries record how far the date was set back** ([DateDoubt]), because a later correction
+///    would look like downtime. After a step from 12:00 to 11:00, they record 60 minutes. After
+///    another step to 11:40, they record 20.
+/// 4. **After a start, the date is unconfirmed** until the majority's range ends at most 1 s after
+///    it. With a date of 12:00 and answers of 12:00 and 13:00, the true date may be an hour later.
+///    Entries record that, and a start from such an entry counts no downtime.
+/// 5. **A range of up to 60 s is recorded like a set-back instead.** With answers of 12:00:00 and
+///    12:00:03, entries record 3 s, and the next downtime counts 3 s less.
 ///
 /// Before cluster version 4 there is one clock for both. It moves towards the wall clock by one part
 /// in [#SLEW].
@@ -31,9 +38,6 @@ final class ClusterClock {
     static final long AGREEMENT_MILLIS = 1_000;
     /// Up to this difference between the voters, the log records it in place of an unconfirmed date.
     private static final long SKEW_MILLIS_MAX = 60_000;
-    private static final long WAIT_MILLIS_MAX = 2_000;
-    /// A gap below this fraction of a set-back is no correction of it.
-    private static final long CORRECTION_RATIO = 1_000;
     private static final long NANOS = 1_000_000;
 
     /// Whether this leader has given an entry its stamp, and has not applied it yet.
@@ -46,25 +50,13 @@ final class ClusterClock {
     private boolean isRunning;
     /// A new cluster has had no downtime that its date could lack.
     private boolean isConfirmed = true;
-    private @Nullable Gap gap;
+    /// Null if no downtime is left to count.
+    private @Nullable DowntimeGap gap;
 
     /// The elapsed time at a moment of the monotonic clock. In nanoseconds it could overflow.
-    private record Elapsed(long millis, long atNanos) {
+    record Elapsed(long millis, long atNanos) {
         long at(long nowNanos) {
             return millis + Math.max(0, nowNanos - atNanos) / NANOS;
-        }
-
-    }
-
-    private static final class Gap {
-        /// This node's estimate before the gap; null after a start.
-        final @Nullable Elapsed limit;
-        long latestDeadline;
-        @Nullable
-        Long waitsSinceNanos;
-
-        Gap(@Nullable Elapsed limit) {
-            this.limit = limit;
         }
     }
 
@@ -86,8 +78,9 @@ final class ClusterClock {
     /// that leader's in a partition, so it continues from the entry.
     void continueFrom(Stamp stamp, long nowNanos) {
         if (stamp.equals(Stamp.NONE)) return;
-        var limit = gap != null ? gap.limit : isRunning ? elapsed : null;
-        gap = stamp.hasDate() && !stamp.doubt().isUnconfirmed() ? new Gap(limit) : null;
+        var ownEstimate = gap != null ? gap.ownEstimate() : isRunning ? elapsed : null;
+        boolean hasConfirmedDate = stamp.hasDate() && !stamp.doubt().isUnconfirmed();
+        gap = hasConfirmedDate ? new DowntimeGap(ownEstimate) : null;
         isConfirmed = !stamp.hasDate();
         logged = stamp;
         set(stamp.elapsedMillis(), nowNanos);
@@ -97,6 +90,8 @@ final class ClusterClock {
     /// the last entry.
     void heard(long elapsedMillis, long nowNanos) {
         long next = Math.max(elapsedMillis, logged.elapsedMillis());
+        // This node may have counted an hour of downtime that the leader has not. The leader's date
+        // is then an hour behind.
         boolean lacksDowntime = elapsed != null && elapsed.at(nowNanos) - next > AGREEMENT_MILLIS;
         if (lacksDowntime || logged.doubt().isUnconfirmed()) isConfirmed = false;
         isRunning = true;
@@ -116,10 +111,11 @@ final class ClusterClock {
 
     /// This leader has written a row with a deadline.
     void deadlineSet(long deadline) {
-        if (gap != null) gap.latestDeadline = Math.max(gap.latestDeadline, deadline);
+        if (gap != null) gap.deadlineSet(deadline);
     }
 
     /// Returns the time now as the log has it: with the date that follows from the last entry.
+    /// The first call starts a clock that has no time yet, and each call slews one without a date.
     Stamp now(long nowNanos, long wallMillis) {
         var present = elapsed == null ? new Elapsed(wallMillis, nowNanos) : elapsed;
         elapsed = logged.hasDate() ? present : slewed(present, nowNanos, wallMillis);
@@ -145,9 +141,19 @@ final class ClusterClock {
         if (!now.hasDate()) return now;
         if (majority == null) return withDoubt(now, !isConfirmed);
         if (gap != null) {
-            if (!countDowntime(gap, now, majority, nowNanos)) return withDoubt(now, true);
-            now = now(nowNanos, wallMillis);
+            long downtime = gap.downtimeMillis(now, majority, nowNanos);
+            if (downtime > 0 && !hasEntryUnderWay.getAsBoolean()) {
+                elapsed = new Elapsed(now.elapsedMillis() + downtime, nowNanos);
+                now = now(nowNanos, wallMillis);
+            } else if (gap.waitsForEntry(downtime, nowNanos)) {
+                return withDoubt(now, true);
+            }
         }
+        return followMajority(now, majority);
+    }
+
+    /// Moves the date by the five rules, and ends the gap once the date is confirmed.
+    private Stamp followMajority(Stamp now, ClockRange majority) {
         long step = majority.distanceFrom(now.dateMillis());
         if (Math.abs(step) <= STEP_MILLIS_MIN) step = 0;
         long date = valid(now.dateMillis() + step);
@@ -168,23 +174,8 @@ final class ClusterClock {
                 new DateDoubt(isUnconfirmed, now.doubt().setBackMillis()));
     }
 
-    /// Returns false if the downtime must wait for a moment without an entry under way.
-    private boolean countDowntime(Gap open, Stamp now, ClockRange majority, long nowNanos) {
-        long millis = majority.earliest() - now.dateMillis();
-        long setBack = logged.doubt().setBackMillis();
-        if (millis > setBack / CORRECTION_RATIO) millis -= setBack;
-        if (open.limit != null)
-            millis = Math.min(millis, open.limit.at(nowNanos) - now.elapsedMillis());
-        if (millis <= 0 || open.latestDeadline > now.elapsedMillis()) return true;
-        if (hasEntryUnderWay.getAsBoolean()) {
-            if (millis <= AGREEMENT_MILLIS) return true;
-            if (open.waitsSinceNanos == null) open.waitsSinceNanos = nowNanos;
-            return nowNanos - open.waitsSinceNanos > WAIT_MILLIS_MAX * NANOS;
-        }
-        elapsed = new Elapsed(now.elapsedMillis() + millis, nowNanos);
-        return true;
-    }
-
+    /// Returns the set-back that is left after a step of the date. A step forward that misses it
+    /// only by its rounding clears it.
     private long setBackAfter(long step) {
         long before = logged.doubt().setBackMillis();
         if (Math.abs(step) <= AGREEMENT_MILLIS) return before;
