@@ -26,8 +26,8 @@ import org.bellwether.http.HttpServer;
 import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.routes.ClusterFounder;
 import org.bellwether.http.routes.NodeSecurity;
+import org.bellwether.node.bootstrap.BootstrapParticipant;
 import org.bellwether.node.bootstrap.BootstrapReply;
-import org.bellwether.node.bootstrap.EmptyNode;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.AccessFiles;
@@ -40,7 +40,7 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     /// Time for the last reply to be sent, and for the sockets to close, before the event loop ends.
     private static final Duration LAST_REPLIES_MAX = Duration.ofMillis(200);
 
-    private final EmptyNode state;
+    private final BootstrapParticipant state;
     private final FirstNode first;
     private final ClusterSecurity security;
     private final EventLoops loops;
@@ -78,7 +78,7 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     }
 
     /// With an authority, the node takes only requests of those that have its key.
-    private WaitingNode(ServerConfig config, Member self, EmptyNode state, FirstNode first)
+    private WaitingNode(ServerConfig config, Member self, BootstrapParticipant state, FirstNode first)
             throws IOException {
         this.state = state;
         this.first = first;
@@ -107,7 +107,7 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     ///
     /// @param config with both addresses
     /// @throws StartException if the port cannot be opened
-    public static WaitingNode open(ServerConfig config, EmptyNode state, FirstNode first)
+    public static WaitingNode open(ServerConfig config, BootstrapParticipant state, FirstNode first)
             throws StartException {
         var addresses = config.newNodeAddresses();
         WaitingNode node = null;

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Address;
 import org.bellwether.node.bootstrap.BootstrapAttempt;
+import org.bellwether.node.bootstrap.BootstrapParticipant;
 import org.bellwether.node.bootstrap.BootstrapReply;
-import org.bellwether.node.bootstrap.EmptyNode;
 import org.bellwether.simulation.world.Chance;
 import org.bellwether.simulation.world.Trace;
 import org.bellwether.simulation.world.World;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Nodes with `--bootstrap` on virtual time. They crash, lose their disks and are partitioned; messages
 /// are lost, delayed and duplicated; and the list of nodes grows.
 ///
-/// The decisions are the real [EmptyNode] and [BootstrapAttempt]. A cluster is only a number on the
+/// The decisions are the real [BootstrapParticipant] and [BootstrapAttempt]. A cluster is only a number on the
 /// disks of its members, and any member admits a node: [Simulation] covers what happens within one.
 final class BootstrapSimulation {
     private static final long TIMEOUT = 2 * World.SECOND;
@@ -192,7 +192,7 @@ final class BootstrapSimulation {
         int cluster;
         /// Null while the host is down.
         @Nullable
-        EmptyNode process;
+        BootstrapParticipant process;
         List<Address> list = List.of();
         /// The disks of the listed nodes when the current attempt began.
         List<UUID> listedDisks = List.of();
@@ -214,7 +214,7 @@ final class BootstrapSimulation {
             process = null;
             world.after(pause(), () -> {
                 list = hosts.stream().map(host -> new Address("host", host.index + 1)).toList();
-                var node = new EmptyNode(disk, list.stream().map(Address::toString).toList(),
+                var node = BootstrapParticipant.empty(disk, list.stream().map(Address::toString).toList(),
                         reservedBy, founder -> {
                             if (bug != BootstrapBug.RESERVATION_NOT_DURABLE) reservedBy = founder;
                         });
@@ -224,13 +224,13 @@ final class BootstrapSimulation {
         }
 
         /// A crash cancels the task.
-        void later(EmptyNode node, Runnable task) {
+        void later(BootstrapParticipant node, Runnable task) {
             world.after(pause(), () -> {
                 if (process == node) task.run();
             });
         }
 
-        <T> void call(SimulatedHost to, Function<EmptyNode, T> handler, T atTimeout,
+        <T> void call(SimulatedHost to, Function<BootstrapParticipant, T> handler, T atTimeout,
                 Consumer<T> then) {
             var caller = process;
             var isDone = new AtomicBoolean();
@@ -253,7 +253,7 @@ final class BootstrapSimulation {
             return cluster;
         }
 
-        void askToJoin(EmptyNode node) {
+        void askToJoin(BootstrapParticipant node) {
             var contact = hosts.get(chance.below(list.size()));
             long ticket = node.joinTicket();
             call(contact, _ -> contact.admit(this), 0, admitted -> {
@@ -264,7 +264,7 @@ final class BootstrapSimulation {
             });
         }
 
-        void onJoinReply(EmptyNode node, long ticket, int admitted) {
+        void onJoinReply(BootstrapParticipant node, long ticket, int admitted) {
             if (admitted > 0 && node.beginJoining(
                     bug == BootstrapBug.LATE_JOIN_ACCEPTED ? node.joinTicket() : ticket)) {
                 later(node, () -> becomeMember(admitted));
@@ -277,7 +277,7 @@ final class BootstrapSimulation {
             }
         }
 
-        void perform(EmptyNode node, BootstrapAttempt attempt, BootstrapAttempt.Action action) {
+        void perform(BootstrapParticipant node, BootstrapAttempt attempt, BootstrapAttempt.Action action) {
             world.note(index, "decides", action, 0);
             Consumer<BootstrapReply> then = reply -> later(node,
                     () -> perform(node, attempt, attempt.onReply(withBug(node.reply(), reply))));
@@ -286,7 +286,7 @@ final class BootstrapSimulation {
                         && to.port() > 1 ->
                     then.accept(new BootstrapReply.Waiting(new UUID(0, 0), node.reply().list(),
                             false, null, false));
-                case BootstrapAttempt.AskNode(var to) -> ask(to, EmptyNode::reply, then);
+                case BootstrapAttempt.AskNode(var to) -> ask(to, BootstrapParticipant::reply, then);
                 case BootstrapAttempt.ReserveNode(var to, var id) ->
                     ask(to, other -> other.reserve(id), then);
                 case BootstrapAttempt.CheckBackups _ -> later(node, () -> perform(node, attempt,
@@ -302,7 +302,7 @@ final class BootstrapSimulation {
             }
         }
 
-        void ask(Address address, Function<EmptyNode, BootstrapReply> question,
+        void ask(Address address, Function<BootstrapParticipant, BootstrapReply> question,
                 Consumer<BootstrapReply> then) {
             var to = hosts.get(address.port() - 1);
             to.questions.pass(() -> call(to, other -> to.cluster > 0
@@ -311,7 +311,7 @@ final class BootstrapSimulation {
                     new BootstrapReply.NoReply("timeout"), then));
         }
 
-        void create(EmptyNode node) {
+        void create(BootstrapParticipant node) {
             if (isRandom && chance.percent(10)) {
                 node.abandonCreating();
                 askToJoin(node);

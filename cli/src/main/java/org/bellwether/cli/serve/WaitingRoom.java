@@ -15,7 +15,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.cli.client.HostNames;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.node.bootstrap.BootstrapAttempt;
-import org.bellwether.node.bootstrap.EmptyNode;
+import org.bellwether.node.bootstrap.BootstrapParticipant;
 import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.FolderCluster;
@@ -38,7 +38,7 @@ final class WaitingRoom implements AutoCloseable {
 
     private final Logger log = LoggerFactory.getLogger("bell");
     private final NewNode node;
-    private final EmptyNode state;
+    private final BootstrapParticipant state;
     private final ListedNodes listed;
     private @Nullable WaitingNode port;
     /// `bell` on this machine finds the data directory of an empty node by this open file.
@@ -47,7 +47,7 @@ final class WaitingRoom implements AutoCloseable {
     private Duration backoff = BACKOFF_MIN;
     private long nextAttemptNanos = System.nanoTime();
 
-    private WaitingRoom(NewNode node, EmptyNode state) {
+    private WaitingRoom(NewNode node, BootstrapParticipant state) {
         this.node = node;
         this.state = state;
         this.listed = new ListedNodes(node.contacts());
@@ -56,7 +56,7 @@ final class WaitingRoom implements AutoCloseable {
     static WaitingRoom ofEmptyNode(NewNode node, UUID nonce) throws StartException {
         var dir = node.config().dir();
         var files = new JoinFiles(dir);
-        var room = new WaitingRoom(node, new EmptyNode(nonce, node.contacts().names(),
+        var room = new WaitingRoom(node, BootstrapParticipant.empty(nonce, node.contacts().names(),
                 files.reservation(), files::saveReservation));
         try {
             room.nonceFile = Files.newInputStream(dir.resolve(JoinFiles.NONCE));
@@ -68,11 +68,11 @@ final class WaitingRoom implements AutoCloseable {
 
     static WaitingRoom withData(NewNode node, FolderCluster cluster) {
         return new WaitingRoom(node,
-                EmptyNode.withData(UUID.randomUUID(), node.contacts().names(), cluster.removed()));
+                BootstrapParticipant.withData(UUID.randomUUID(), node.contacts().names(), cluster.removed()));
     }
 
     static WaitingRoom ofRemovedNode(NewNode node, NodeId id) {
-        return new WaitingRoom(node, EmptyNode.removed(id, node.contacts().names()));
+        return new WaitingRoom(node, BootstrapParticipant.removed(id, node.contacts().names()));
     }
 
     /// Opens the HTTP port, unless it is open.

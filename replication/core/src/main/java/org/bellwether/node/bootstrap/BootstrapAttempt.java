@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// The second round also reserves each node, durably. The new cluster acknowledges writes before the
 /// others have joined. If its only disk is lost then, their reservations prevent a second cluster.
 ///
-/// A node that [brings its data][EmptyNode#withData] makes the same attempt before it serves, and
+/// A node that [brings its data][BootstrapParticipant#withData] makes the same attempt before it serves, and
 /// stops those of all others. So with two such nodes, none serves.
 public final class BootstrapAttempt {
     private static final String CHOOSE = "Choose the data to keep, and move the data"
             + " directories and Redis's files of the other nodes aside";
 
-    private final EmptyNode self;
+    private final BootstrapParticipant self;
     private final BootstrapReply.Waiting own;
     private final List<Address> nodes;
     /// From the first round, in the order of the nodes.
@@ -36,23 +36,23 @@ public final class BootstrapAttempt {
     /// What the caller does next.
     public sealed interface Action {}
 
-    /// Get the node's [EmptyNode#reply], and call [#onReply].
+    /// Get the node's [BootstrapParticipant#reply], and call [#onReply].
     public record AskNode(Address node) implements Action {}
 
     /// Look for backups of an earlier cluster, and call [#onBackups].
     public record CheckBackups() implements Action {}
 
-    /// Get the result of the node's [EmptyNode#reserve], and call [#onReply].
+    /// Get the result of the node's [BootstrapParticipant#reserve], and call [#onReply].
     public record ReserveNode(Address node, UUID founder) implements Action {}
 
-    /// Create or restore the cluster. Call [EmptyNode#abandonCreating] if that fails.
+    /// Create or restore the cluster. Call [BootstrapParticipant#abandonCreating] if that fails.
     public record CreateCluster() implements Action {}
 
     /// Try to join, and begin another attempt later.
     public record RetryLater(String reason) implements Action {}
 
     /// @param nodes the addresses of all listed nodes, beginning with this one
-    public BootstrapAttempt(EmptyNode self, List<Address> nodes) {
+    public BootstrapAttempt(BootstrapParticipant self, List<Address> nodes) {
         this.self = self;
         this.own = self.reply();
         this.nodes = List.copyOf(nodes);

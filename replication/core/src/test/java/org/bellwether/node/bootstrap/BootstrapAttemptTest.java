@@ -17,15 +17,15 @@ class BootstrapAttemptTest {
     private static final Address A = new Address("a", 1);
     private static final Address B = new Address("b", 1);
 
-    private final EmptyNode first = node(1);
-    private final EmptyNode second = node(2);
+    private final BootstrapParticipant first = node(1);
+    private final BootstrapParticipant second = node(2);
     private final BootstrapAttempt attempt = new BootstrapAttempt(first, List.of(A, B));
 
-    private static EmptyNode node(int id) {
-        return new EmptyNode(new UUID(0, id), List.of("a:1", "b:1"), null, _ -> {});
+    private static BootstrapParticipant node(int id) {
+        return BootstrapParticipant.empty(new UUID(0, id), List.of("a:1", "b:1"), null, _ -> {});
     }
 
-    private BootstrapAttempt.Action reserve(EmptyNode other) {
+    private BootstrapAttempt.Action reserve(BootstrapParticipant other) {
         var step = assertInstanceOf(BootstrapAttempt.ReserveNode.class, attempt.onBackups(null));
         return attempt.onReply(other.reserve(step.founder()));
     }
@@ -78,17 +78,17 @@ class BootstrapAttemptTest {
     @Test
     void aRemovedNodeStopsAllThatHaveNotSeenItsRemoval() {
         var id = new NodeId(new UUID(0, 3));
-        var removed = EmptyNode.removed(id, first.reply().list());
+        var removed = BootstrapParticipant.removed(id, first.reply().list());
         assertFalse(passes(first, removed));
         assertFalse(passes(withData(4), removed));
         assertTrue(passes(withData(4, id), removed));
     }
 
-    private EmptyNode withData(int id, NodeId... formerPeers) {
-        return EmptyNode.withData(new UUID(0, id), first.reply().list(), List.of(formerPeers));
+    private BootstrapParticipant withData(int id, NodeId... formerPeers) {
+        return BootstrapParticipant.withData(new UUID(0, id), first.reply().list(), List.of(formerPeers));
     }
 
-    private static boolean passes(EmptyNode self, EmptyNode other) {
+    private static boolean passes(BootstrapParticipant self, BootstrapParticipant other) {
         var own = new BootstrapAttempt(self, List.of(A, B));
         own.onReply(self.reply());
         return own.onReply(other.reply()) instanceof BootstrapAttempt.CheckBackups;

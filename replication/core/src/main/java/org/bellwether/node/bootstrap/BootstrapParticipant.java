@@ -6,51 +6,67 @@ import java.util.function.Consumer;
 import org.bellwether.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a node without data. It either creates a cluster or joins one, and answers the
-/// [BootstrapAttempt] of the first listed node meanwhile. Thread-safe.
-public final class EmptyNode {
+/// The state of a listed node that waits to create or join a cluster. Meanwhile it answers each
+/// [BootstrapAttempt], whose safety rests on two promises:
+///
+/// * A node is [reserved][#reserve] for at most one *founder*, the node that creates the cluster.
+///   A node with data is reserved for itself.
+/// * A node is *busy* with at most one creation or join, and takes no reservation then.
+///
+/// Thread-safe.
+public final class BootstrapParticipant {
     private final UUID id;
     private final List<String> list;
     private final Consumer<UUID> saveReservation;
+    /// The nodes that its own cluster has removed; null if it brings no cluster.
+    private final @Nullable List<NodeId> formerPeers;
     private @Nullable UUID reservedBy;
+    /// Counts the calls of [#reserve], refused ones too.
     private long reservations;
     private boolean isBusy;
-    private boolean hasData;
-    private List<NodeId> formerPeers = List.of();
 
+    private BootstrapParticipant(UUID id, List<String> list, Consumer<UUID> saveReservation,
+            @Nullable List<NodeId> formerPeers) {
+        this.id = id;
+        this.list = List.copyOf(list);
+        this.saveReservation = saveReservation;
+        this.formerPeers = formerPeers;
+        this.reservedBy = id;
+    }
+
+    /// Returns the state of a node without data.
+    ///
     /// @param id              stored on the node's disk
     /// @param reservedBy      the saved reservation; null if there is none
     /// @param saveReservation returns when the reservation is durable, or throws
-    public EmptyNode(UUID id, List<String> list, @Nullable UUID reservedBy,
+    public static BootstrapParticipant empty(UUID id, List<String> list, @Nullable UUID reservedBy,
             Consumer<UUID> saveReservation) {
-        this.id = id;
-        this.list = List.copyOf(list);
-        this.reservedBy = reservedBy;
-        this.saveReservation = saveReservation;
+        var node = new BootstrapParticipant(id, list, saveReservation, null);
+        node.reservedBy = reservedBy;
+        return node;
     }
 
     /// Returns the state of a one-node cluster that waits beside the empty nodes. It joins none,
     /// and makes the attempts in place of the first listed node.
     ///
     /// @param formerPeers the nodes whose removal its log has
-    public static EmptyNode withData(UUID id, List<String> list, List<NodeId> formerPeers) {
-        var node = new EmptyNode(id, list, id, _ -> {});
-        node.hasData = true;
-        node.formerPeers = formerPeers;
-        return node;
+    public static BootstrapParticipant withData(UUID id, List<String> list,
+            List<NodeId> formerPeers) {
+        return new BootstrapParticipant(id, list, _ -> {}, formerPeers);
     }
 
     /// Returns the state of a removed node, which keeps its data until its cluster serves.
-    public static EmptyNode removed(NodeId id, List<String> list) {
-        return new EmptyNode(id.uuid(), list, id.uuid(), _ -> {});
+    public static BootstrapParticipant removed(NodeId id, List<String> list) {
+        return new BootstrapParticipant(id.uuid(), list, _ -> {}, null);
     }
 
     /// Whether this node's data is newer than that of the removed node.
     boolean hasSeenRemovalOf(UUID node) {
-        return formerPeers.contains(new NodeId(node));
+        return formerPeers != null && formerPeers.contains(new NodeId(node));
     }
 
     public synchronized BootstrapReply.Waiting reply() {
+        boolean hasData = formerPeers != null;
         return new BootstrapReply.Waiting(id, list, isBusy, reservedBy, hasData);
     }
 
