@@ -7,12 +7,26 @@ import org.bellwether.machine.rows.CoordinationCounts;
 import org.bellwether.machine.rows.RowKeys;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the rows of leases and traits in salvaged tables agree with each other and with the keys.
+/// Makes the rows of leases consistent in salvaged tables, from which any row may be missing.
+///
+/// A lease with one key has four rows. The first two are facts, and the others are indexes of them:
+///
+/// | Row | Key | Value |
+/// |---|---|---|
+/// | [LeaseRow] | lease ID | its serial number, its slot, and the count of its keys |
+/// | [TraitsRow] | the key | its lease's ID and serial number, and its number in that lease |
+/// | slot | 0, 1, … for all leases | the lease ID |
+/// | link | serial number, and 0, 1, … for its keys | the key |
+///
+/// After [#dropKeysWithoutLease] and [#renumber], every traits row belongs to a string that exists,
+/// every leased key has its lease, and slots and links are numbered without holes. A key that is
+/// deleted here, or whose traits may be wrong, becomes *suspect* in [KeyDoubts], so that the
+/// operator learns of it.
 final class LeaseRepair {
     static final Bytes LEASES = RowKeys.kindOf(RowKeys.ofLease(0));
     static final Bytes TRAITS = RowKeys.ofTraits(Bytes.EMPTY);
     private static final Bytes SLOTS = RowKeys.kindOf(RowKeys.ofLeaseSlot(0));
-    private static final Bytes LEASED_KEYS = RowKeys.kindOf(RowKeys.ofLeasedKey(0, 0));
+    private static final Bytes LINKS = RowKeys.kindOf(RowKeys.ofLeasedKey(0, 0));
 
     private final ScratchRows rows;
     private final KeyDoubts doubts;
@@ -27,45 +41,57 @@ final class LeaseRepair {
 
     /// Deletes the keys whose lease is lost, because such a lock would never be released.
     void dropKeysWithoutLease() {
-        rows.forEach(LEASED_KEYS, (link, row) -> {
-            var traitsKey = RowKeys.ofTraits(row.value());
-            if (rows.get(traitsKey) == null && doubts.mayBeLost(traitsKey)) {
-                if (!doubts.isDoubtful(link)) rows.put(row.value(), null);
-                doubts.suspectRow(row.value());
-            }
-        });
-        rows.forEach(TRAITS, (traitsKey, row) -> {
-            var rowKey = RowKeys.subjectOf(traitsKey);
-            var stored = TraitsRow.decode(row);
-            boolean isOrphan = stored.serial() != 0 && leaseOf(stored) == null;
-            if (isOrphan) rows.put(rowKey, null);
-            if (rows.get(rowKey) == null || doubts.isDoubtful(traitsKey)) doubts.suspectRow(rowKey);
-        });
+        rows.forEach(LINKS, this::dropKeyIfTraitsAreLost);
+        rows.forEach(TRAITS, this::dropKeyIfLeaseIsLost);
     }
 
+    /// Without its traits, only the link shows that a key has a lease. If the link itself may be
+    /// outdated, the key may have left the lease, and stays.
+    private void dropKeyIfTraitsAreLost(Bytes linkKey, Versioned link) {
+        var rowKey = link.value();
+        var traitsKey = RowKeys.ofTraits(rowKey);
+        if (rows.get(traitsKey) != null || !doubts.mayBeLost(traitsKey)) return;
+        if (!doubts.isDoubtful(linkKey)) rows.put(rowKey, null);
+        doubts.suspectRow(rowKey);
+    }
+
+    private void dropKeyIfLeaseIsLost(Bytes traitsKey, Versioned row) {
+        var rowKey = RowKeys.subjectOf(traitsKey);
+        var stored = TraitsRow.decode(row);
+        boolean isLeased = stored.serial() != 0;
+        if (isLeased && leaseOf(stored) == null) rows.put(rowKey, null);
+        if (rows.get(rowKey) == null || doubts.isDoubtful(traitsKey)) doubts.suspectRow(rowKey);
+    }
+
+    /// Returns null also if the ID belongs to another lease, which was granted under the same ID.
     private @Nullable LeaseRow leaseOf(TraitsRow key) {
         var row = rows.get(RowKeys.ofLease(key.traits().lease()));
         var lease = row == null ? null : LeaseRow.decode(key.traits().lease(), row);
         return lease != null && lease.serial() == key.serial() ? lease : null;
     }
 
-    /// Numbers the leases and their keys again, and returns the counts for the catalog.
+    /// Builds the slots and links from the facts, and returns the counts for the catalog. Call it
+    /// after all corrupt keys are deleted.
     CoordinationCounts renumber(CoordinationCounts before) {
         rows.deleteAll(SLOTS);
-        rows.deleteAll(LEASED_KEYS);
-        rows.forEach(LEASES, (rowKey, row) -> {
-            var id = RowKeys.subjectOf(rowKey);
-            var old = LeaseRow.decode(new FieldReader(id.array()).i64(), row);
-            rows.putOwn(RowKeys.ofLeaseSlot(leases), id);
-            store(new LeaseRow(old.id(), old.serial(), old.ttlMillis(), old.owner(), leases++, 0,
-                    0));
-            lastSerial = Math.max(lastSerial, old.serial());
-        });
+        rows.deleteAll(LINKS);
+        rows.forEach(LEASES, this::assignSlot);
         rows.forEach(TRAITS, this::attach);
         return new CoordinationCounts(Math.max(lastSerial, before.lastSerial()), leases, traits,
                 before.outcomesUntil());
     }
 
+    /// Gives a lease the next slot, and no keys.
+    private void assignSlot(Bytes leaseKey, Versioned row) {
+        var id = RowKeys.subjectOf(leaseKey);
+        var old = LeaseRow.decode(new FieldReader(id.array()).i64(), row);
+        int slot = leases++;
+        rows.putOwn(RowKeys.ofLeaseSlot(slot), id);
+        store(new LeaseRow(old.id(), old.serial(), old.ttlMillis(), old.owner(), slot, 0, 0));
+        lastSerial = Math.max(lastSerial, old.serial());
+    }
+
+    /// Links a key to its lease, under the next number. Deletes traits that have no string.
     private void attach(Bytes traitsKey, Versioned row) {
         var rowKey = RowKeys.subjectOf(traitsKey);
         var key = rows.get(rowKey);
