@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Records the changes of one entry as [HistoryPage]s, and deletes old pages. The leader and each
 /// replica do that by themselves, so the history takes no space in the log.
+///
+/// Until the entry [finishes][#finish], each history collects its changes in a *batch*. A batch that
+/// grows too large shrinks in two steps. If one entry deletes 20 strings of 1 MiB, its batch passes
+/// 16 MiB, and keeps the 20 events without their previous values. If the events alone pass that
+/// size, it drops them all.
 final class HistoryWriter {
     /// A history with more changes in one entry omits their previous values, from version 6 on. If
     /// that is not enough, it *overflows*: it records none, and its older ones count as gone.
@@ -34,21 +39,35 @@ final class HistoryWriter {
     /// Above this size for all histories, the one with the most changes does the same.
     private static final int ENTRY_BYTES_MAX = 2 * BATCH_BYTES_MAX;
     private static final int PAGE_BYTES = 32 * 1024;
-    /// An entry deletes so much beside as much as it adds.
+    /// An entry may delete as many bytes of old pages as it adds, and this many more.
     private static final int TRIMMED_BYTES = 16 * 1024;
     private static final int TRIMMED_BYTES_OF_TICK = 512 * 1024;
 
     private final SortedMap<Integer, PendingChanges> batches = new TreeMap<>();
-    /// The changes of this command that still lack their cause.
+    /// The changes of this command that still lack their cause, such as `hset` or `expired`.
     private Map<Bytes, EventSlot> unnamed = new HashMap<>();
     /// The changes of a shared revision that have stored a string; null while none is shared.
     private @Nullable Map<Bytes, EventSlot> storedStrings;
     private int nextIndex;
-    /// The memory of all batches, with their held items.
+    /// The sum of every [ByteCount].
     private long bytes;
     private boolean holdsItems;
 
     private record EventSlot(PendingChanges batch, int index) {}
+
+    /// The memory of one part of a batch. Each change also counts for the whole entry.
+    private final class ByteCount {
+        private long value;
+
+        void add(long added) {
+            value += added;
+            bytes += added;
+        }
+
+        void set(long next) {
+            add(next - value);
+        }
+    }
 
     /// The batch of one history.
     final class PendingChanges {
@@ -57,11 +76,11 @@ final class HistoryWriter {
         private final Set<HistoryPosition> cancelled = new HashSet<>();
         /// The large strings of one command, as they were before it.
         private final Map<Bytes, Item> held = new HashMap<>();
-        /// Those of its first change's route.
+        /// The keys of the route that its first change has taken.
         private final KeySelector keys;
         private final boolean mayOmitValues;
-        private long eventBytes;
-        private long heldBytes;
+        private final ByteCount eventBytes = new ByteCount();
+        private final ByteCount heldBytes = new ByteCount();
         private boolean omitsValues;
         private boolean hasOverflowed;
 
@@ -77,29 +96,26 @@ final class HistoryWriter {
 
         /// Values beyond the limit are not needed, because the history will not record them.
         int heldValueBytesMax() {
-            return heldBytes > BATCH_BYTES_MAX ? 0 : previousValueBytesMax();
+            return heldBytes.value > BATCH_BYTES_MAX ? 0 : previousValueBytesMax();
         }
 
         void holdBefore(Item item) {
             holdsItems = true;
             held.put(item.key(), item);
-            heldBytes += item.size();
-            grow(item.size());
+            heldBytes.add(item.size());
+            shrinkToLimits();
         }
 
         @Nullable
         Item takeBefore(Bytes key) {
             var item = held.remove(key);
-            if (item == null) return null;
-            heldBytes -= item.size();
-            bytes -= item.size();
+            if (item != null) heldBytes.add(-item.size());
             return item;
         }
 
         private void dropHeld() {
             held.clear();
-            bytes -= heldBytes;
-            heldBytes = 0;
+            heldBytes.set(0);
         }
 
         void add(Revision at, Bytes key, @Nullable Item before, @Nullable Item after) {
@@ -115,10 +131,11 @@ final class HistoryWriter {
             var event = new WatchEvent(new HistoryPosition(at, nextIndex++),
                     after == null ? "del" : "set", key, recorded(before), after);
             events.add(event);
-            eventBytes += event.size();
-            grow(event.size());
+            eventBytes.add(event.size());
+            shrinkToLimits();
         }
 
+        /// Returns the place of the key's string in this shared revision, or else a new place.
         private EventSlot slotFor(Bytes key) {
             var earlier = storedStrings == null ? null : storedStrings.remove(key);
             return earlier != null && earlier.batch.equals(this)
@@ -135,8 +152,8 @@ final class HistoryWriter {
                     old.before(), after);
             events.set(index, event);
             if (old.before() == null && after == null) cancelled.add(old.position());
-            eventBytes += event.size() - old.size();
-            grow(event.size() - old.size());
+            eventBytes.add(event.size() - old.size());
+            shrinkToLimits();
         }
 
         private List<WatchEvent> remaining() {
@@ -145,15 +162,17 @@ final class HistoryWriter {
                     : events.stream().filter(each -> !cancelled.contains(each.position())).toList();
         }
 
-        private void grow(int added) {
-            bytes += added;
-            while (eventBytes > BATCH_BYTES_MAX)
+        private void shrinkToLimits() {
+            while (eventBytes.value > BATCH_BYTES_MAX)
                 shrink();
             while (bytes > ENTRY_BYTES_MAX) {
-                Collections.max(batches.values(),
-                        Comparator.comparingLong(each -> each.eventBytes + each.heldBytes))
+                Collections.max(batches.values(), Comparator.comparingLong(PendingChanges::size))
                         .shrink();
             }
+        }
+
+        private long size() {
+            return eventBytes.value + heldBytes.value;
         }
 
         private @Nullable Item recorded(@Nullable Item before) {
@@ -161,26 +180,26 @@ final class HistoryWriter {
         }
 
         private void shrink() {
-            if (omitsValues || !mayOmitValues) {
+            if (mayOmitValues && !omitsValues)
+                omitValues();
+            else
                 overflow();
-                return;
-            }
+        }
+
+        private void omitValues() {
             omitsValues = true;
             events.replaceAll(event -> new WatchEvent(event.position(), event.cause(), event.key(),
                     recorded(event.before()), event.after()));
             held.replaceAll((_, item) -> item.withoutValue());
-            bytes -= eventBytes + heldBytes;
-            eventBytes = events.stream().mapToLong(WatchEvent::size).sum();
-            heldBytes = held.values().stream().mapToLong(Item::size).sum();
-            bytes += eventBytes + heldBytes;
+            eventBytes.set(events.stream().mapToLong(WatchEvent::size).sum());
+            heldBytes.set(held.values().stream().mapToLong(Item::size).sum());
         }
 
         private void overflow() {
             hasOverflowed = true;
             unnamed.values().removeIf(slot -> slot.batch.hasOverflowed);
             events.clear();
-            bytes -= eventBytes;
-            eventBytes = 0;
+            eventBytes.set(0);
             dropHeld();
         }
     }
