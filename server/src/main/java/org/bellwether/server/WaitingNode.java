@@ -78,7 +78,8 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     }
 
     /// With an authority, the node takes only requests of those that have its key.
-    private WaitingNode(ServerConfig config, Member self, BootstrapParticipant state, FirstNode first)
+    private WaitingNode(ServerConfig config, Member self, BootstrapParticipant state,
+            FirstNode first)
             throws IOException {
         this.state = state;
         this.first = first;

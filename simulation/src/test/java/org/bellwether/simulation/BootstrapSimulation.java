@@ -214,7 +214,8 @@ final class BootstrapSimulation {
             process = null;
             world.after(pause(), () -> {
                 list = hosts.stream().map(host -> new Address("host", host.index + 1)).toList();
-                var node = BootstrapParticipant.empty(disk, list.stream().map(Address::toString).toList(),
+                var node = BootstrapParticipant.empty(disk,
+                        list.stream().map(Address::toString).toList(),
                         reservedBy, founder -> {
                             if (bug != BootstrapBug.RESERVATION_NOT_DURABLE) reservedBy = founder;
                         });
@@ -277,7 +278,8 @@ final class BootstrapSimulation {
             }
         }
 
-        void perform(BootstrapParticipant node, BootstrapAttempt attempt, BootstrapAttempt.Action action) {
+        void perform(BootstrapParticipant node, BootstrapAttempt attempt,
+                BootstrapAttempt.Action action) {
             world.note(index, "decides", action, 0);
             Consumer<BootstrapReply> then = reply -> later(node,
                     () -> perform(node, attempt, attempt.onReply(withBug(node.reply(), reply))));

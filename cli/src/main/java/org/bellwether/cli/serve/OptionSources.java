@@ -45,7 +45,6 @@ public final class OptionSources {
     /// Kubernetes sets these in every pod if a service is called `bellwether` or `bellwether-NAME`.
     private static final Pattern OF_KUBERNETES = Pattern.compile("BELLWETHER_(\\w+_)?"
             + "(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
-    
 
     /// By the name without dashes.
     private final Map<String, OptionSpec> options = new TreeMap<>();
@@ -58,7 +57,8 @@ public final class OptionSources {
         this(command, variables, ConfigFile::read);
     }
 
-    OptionSources(CommandSpec command, Map<String, String> variables, Function<Path, String> files) {
+    OptionSources(CommandSpec command, Map<String, String> variables,
+            Function<Path, String> files) {
         this.variables = variables;
         this.files = files;
         for (var option : command.options()) {

@@ -68,7 +68,8 @@ final class WaitingRoom implements AutoCloseable {
 
     static WaitingRoom withData(NewNode node, FolderCluster cluster) {
         return new WaitingRoom(node,
-                BootstrapParticipant.withData(UUID.randomUUID(), node.contacts().names(), cluster.removed()));
+                BootstrapParticipant.withData(UUID.randomUUID(), node.contacts().names(),
+                        cluster.removed()));
     }
 
     static WaitingRoom ofRemovedNode(NewNode node, NodeId id) {

@@ -21,7 +21,8 @@ public final class SavedText {
     /// Stands for bytes that are not text.
     private static final char MALFORMED = '\uFFFD';
     /// Web pages and word processors put these in place of quotes and spaces.
-    private static final Pattern LOOKALIKE = Pattern.compile("^[“‘„\\p{Z}\\p{Cf}]|[\\p{Z}\\p{Cf}]\\z");
+    private static final Pattern LOOKALIKE = Pattern
+            .compile("^[“‘„\\p{Z}\\p{Cf}]|[\\p{Z}\\p{Cf}]\\z");
 
     private SavedText() {}
 

@@ -158,7 +158,8 @@ class SupplyChainTest {
 
     /// Returns the components of the SBOM that are not our own modules.
     private List<Library> libraries() throws IOException {
-        var sbom = JsonValues.parseObject(Files.readAllBytes(built.resolve("cli/target/sbom.json")));
+        var sbom = JsonValues
+                .parseObject(Files.readAllBytes(built.resolve("cli/target/sbom.json")));
         var libraries = new ArrayList<Library>();
         for (var component : (List<?>) requireNonNull(sbom.get("components"))) {
             var url = PACKAGE_URL.matcher(String.valueOf(((Map<?, ?>) component).get("purl")));

@@ -85,7 +85,8 @@ class BootstrapAttemptTest {
     }
 
     private BootstrapParticipant withData(int id, NodeId... formerPeers) {
-        return BootstrapParticipant.withData(new UUID(0, id), first.reply().list(), List.of(formerPeers));
+        return BootstrapParticipant.withData(new UUID(0, id), first.reply().list(),
+                List.of(formerPeers));
     }
 
     private static boolean passes(BootstrapParticipant self, BootstrapParticipant other) {
