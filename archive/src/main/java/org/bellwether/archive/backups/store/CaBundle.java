@@ -58,10 +58,10 @@ final class CaBundle {
         }
     }
 
-    private static List<Certificate> read(Path file) throws IOException {
+    static List<Certificate> read(Path file) throws IOException {
         if (!Files.isReadable(file)) throw new IOException("the file is missing or unreadable");
-        // Files that were concatenated have several marks, and each would hide a certificate.
-        var text = SavedText.read(file, FILE_BYTES_MAX).replace(SavedText.BYTE_ORDER_MARK, '\n');
+        // The parser would skip a certificate that is indented, or follows a byte order mark.
+        var text = SavedText.read(file, FILE_BYTES_MAX).replaceAll("(?m)^[\\h\\uFEFF]+", "");
         try {
             var found = CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(text.getBytes(UTF_8)));
