@@ -1,6 +1,5 @@
 package org.bellwether.http.exchange;
 
-import org.bellwether.raft.Entry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -107,7 +106,7 @@ public final class JsonObject extends AbstractMap<String, @Nullable Object> {
     }
 
     @Override
-    public Set<Entry<String, @Nullable Object>> entrySet() {
+    public Set<Map.Entry<String, @Nullable Object>> entrySet() {
         return fields.entrySet();
     }
 }
