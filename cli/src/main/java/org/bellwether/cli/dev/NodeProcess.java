@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.bellwether.cli.options.Sizes;
 import org.bellwether.cli.options.EnvironmentVariables;
-import org.bellwether.cli.serve.HeapFlag;
+import org.bellwether.cli.options.Sizes;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
 import picocli.CommandLine.TypeConversionException;
 
@@ -84,7 +84,7 @@ final class NodeProcess {
         var limit = EnvironmentVariables.get(System.getenv(), MEMORY_LIMIT);
         if (!limit.isEmpty()) {
             try {
-                return HeapFlag.forLimit(new Sizes().convert(limit), storage);
+                return MemoryLimit.heapFlag(new Sizes().convert(limit), storage);
             } catch (TypeConversionException wrong) {
                 throw new Failure(Exit.USAGE, MEMORY_LIMIT + ": " + wrong.getMessage());
             }

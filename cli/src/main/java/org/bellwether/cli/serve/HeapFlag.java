@@ -14,9 +14,6 @@ import picocli.CommandLine.TypeConversionException;
 /// A JVM's heap is fixed when it starts, so `build/jvm.sh` runs this program first, with the node's
 /// arguments. It builds no model of the command line, which would take longer than all the rest.
 public final class HeapFlag {
-    private static final long MIB_MIN = 64;
-    private static final long MIB_MAX = 1 << 20;
-
     private HeapFlag() {}
 
     public static void main(String... arguments) {
@@ -31,16 +28,10 @@ public final class HeapFlag {
             var storage = engine.isEmpty()
                     ? StorageKind.ROCKSDB
                     : new StorageKinds().convert(engine);
-            if (!limit.isEmpty()) return forLimit(new Sizes().convert(limit), storage);
+            if (!limit.isEmpty()) return MemoryLimit.heapFlag(new Sizes().convert(limit), storage);
             return storage == StorageKind.MEMORY ? "-XX:MaxRAMPercentage=50" : "";
         } catch (Failure | TypeConversionException wrong) {
             return "";
         }
-    }
-
-    /// The JVM starts with this flag for any limit, so that the node can report one out of range.
-    public static String forLimit(long bytes, StorageKind storage) {
-        long mebibytes = MemoryLimit.heapBytes(bytes, storage) >> 20;
-        return "-Xmx" + Math.clamp(mebibytes, MIB_MIN, MIB_MAX) + "m";
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.cli.standin;
 
+import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.cli.options.PasswordFile;
 import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.cli.options.ImageVolumes;
-import org.bellwether.cli.options.EnvironmentVariables;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.bellwether.memory.MemoryBudget;
 
 /// Makes the [MemoryBudget] of a node from `--memory-limit`, or from the size of its machine. The JVM gets its heap
-/// before the node starts, so the launcher asks for it first: [#heapBytes].
+/// before the node starts, so the launcher asks for it first: [#heapFlag].
 public final class MemoryLimit {
     private static final long MIB = 1 << 20;
     static final long LIMIT_BYTES_MIN = 512 * MIB;
@@ -65,6 +65,12 @@ public final class MemoryLimit {
                             heapBytes(limit, kind) / MIB));
         }
         return new MemoryBudget(limit, heap, tables, false);
+    }
+
+    /// Returns the JVM flag for [#heapBytes]. The JVM starts with it whatever the limit is, so that
+    /// the node can report one that is out of range.
+    public static String heapFlag(long limit, StorageKind kind) {
+        return "-Xmx" + Math.clamp(heapBytes(limit, kind) / MIB, 64, 1 << 20) + "m";
     }
 
     /// Returns the heap for a limit.
