@@ -74,7 +74,7 @@ class S3CredentialsTest {
             "AWS_ACCESS_KEY_ID=test | for S3 (the environment has AWS_ACCESS_KEY_ID)",
             WEB_IDENTITY + "token | for S3 (the environment has AWS_WEB_IDENTITY_TOKEN_FILE",
             WEB_IDENTITY + "absent | for S3 (the environment has AWS_WEB_IDENTITY_TOKEN_FILE",
-            WEB_IDENTITY + "token AWS_PROFILE=keys | HTTP 403 AccessDenied (the environment has",
+            WEB_IDENTITY + "token AWS_PROFILE=keys | HTTP 403 (the environment has",
             "AWS_CONTAINER_CREDENTIALS_FULL_URI=<url> | has AWS_CONTAINER_CREDENTIALS_FULL_URI",
             "AWS_PROFILE=sso | export-credentials",
             "AWS_PROFILE=process | for S3 (the environment has AWS_PROFILE)",
