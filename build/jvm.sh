@@ -101,13 +101,13 @@ train_aot() { # JDK JAR
 }
 
 # Prints the flag for the heap of a node, or nothing. The program computes it from the node's options, in a JVM of its own.
-# That JVM does not get the user's flags, which may load an agent or open a port.
+# That JVM does not get the user's flags, which may load an agent or open a port. If it fails, the node checks its own heap.
 heap_flag() ( # JDK JAR ARGUMENT …
   local jdk="$1" jar="$2"
   shift 2
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  exec "$jdk/bin/java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable \
-    -XX:+DisplayVMOutputToStderr -cp "$jar" org.bellwether.cli.serve.HeapFlag "$@"
+  "$jdk/bin/java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable \
+    -XX:+DisplayVMOutputToStderr -cp "$jar" org.bellwether.cli.serve.HeapFlag "$@" || true
 )
 
 # Prints the size in a JVM flag, such as 512m, in bytes; 0 if it is none.
